@@ -1,6 +1,7 @@
 package active
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -81,6 +82,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
 	}
 	d := doorOf(system, id)
+	target.closed.sentBack = cmp.Or(d.sentBack, &sentBack{})
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
@@ -88,7 +90,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		switch {
 		case target.departure.IsClosed():
 			closed.stand(longestMove)
-		case target.departure.Tree() != nil:
+		case target.departure.Tree() != nil, target.departure.HasFailedToStart.Load():
 			closed.stand(afterFailure)
 		default:
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
@@ -147,11 +149,12 @@ type Message struct {
 // IgnoreDeadLetterLogging keeps protoactor quiet: it is no fault that a role ends.
 func (*Message) IgnoreDeadLetterLogging() {}
 
-// Take returns what was sent, or false if the role has ended since: then it has refused the message, so that a caller can ask the next one.
+// Take returns what was sent, or false if the role has ended since or its start has failed. It has then refused the message, so that a caller
+// can ask the next activation.
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
-	isClosed := m.target.departure.IsClosed()
+	isClosed := m.target.departure.IsClosed() || m.target.departure.HasFailedToStart.Load()
 	if isActive && !isClosed {
 		if call, is := msg.(*process.Request); is && !m.isServed {
 			m.target.departure.Admit(call.From)
@@ -187,6 +190,10 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
 	if target == nil || isPoison(msg) {
 		refuse(me, msg)
+		return
+	}
+	if target.departure.HasFailedToStart.Load() { // the controller hears of that only when the instance's mailbox is empty
+		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}
 	if call, is := msg.(*process.Request); is && isForDoor(call.Body) {

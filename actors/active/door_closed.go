@@ -14,13 +14,13 @@ import (
 // afterFailure is how long the closedDoor of a failed tree stands. It outlasts the 5 s for which the tree's stop waits for functions of Go.
 const afterFailure = 6 * time.Second
 
-// A closedDoor takes the place of a door in a planned stop, and after the failure of a tree. It sends back what routers still send. To
-// everybody else it is a dead letter.
+// A closedDoor takes the place of a door in a planned stop, and after the failure of a start or a tree. It sends back what routers still
+// send. To everybody else it is a dead letter.
 type closedDoor struct {
 	system   *actor.ActorSystem
 	instance string
 	epoch    uint64
-	sentBack *sentBack // nil until the door stands
+	sentBack *sentBack
 }
 
 // A sentBack keeps the order of messages when a restart opens a door again, while earlier messages are on their way back.
@@ -32,7 +32,10 @@ type sentBack struct {
 func (b *sentBack) note(stamp departure.Stamp) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.latest[stamp.Address] = stamp.Number
+	if b.latest == nil {
+		b.latest = map[string]uint64{}
+	}
+	b.latest[stamp.Address] = max(b.latest[stamp.Address], stamp.Number)
 }
 
 // wouldOvertake reports whether a message has to go back too, and notes it if so. That ends when its router sends a message for the
@@ -53,7 +56,6 @@ var standing = map[*closedDoor]*time.Timer{}
 
 // stand replaces the activation's door for a time.
 func (d *closedDoor) stand(lasts time.Duration) {
-	d.sentBack = &sentBack{latest: map[string]uint64{}}
 	doors.Lock()
 	defer doors.Unlock()
 	id := ID(d.instance, d.epoch)
@@ -89,14 +91,15 @@ func RemoveClosedDoors(system *actor.ActorSystem) {
 
 // returns sends a message back to its router, and reports whether it has one.
 func (d *closedDoor) returns(envelope any, stamp departure.Stamp) bool {
+	d.sentBack.note(stamp)
 	return stamp.Return(d.system, d.instance, d.epoch, envelope)
 }
 
 // SendRouted implements process.Routed.
-func (d *closedDoor) SendRouted(_ *actor.PID, envelope any, router string, number uint64) {
-	stamp := departure.Stamp{Address: router, Number: number}
-	d.sentBack.note(stamp)
-	d.returns(envelope, stamp)
+func (d *closedDoor) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
+	if !d.returns(envelope, departure.Stamp{Address: router, Number: number}) {
+		d.SendUserMessage(me, envelope)
+	}
 }
 
 // SendUserMessage implements actor.Process. A knock is answered, so that a new router learns of the move.

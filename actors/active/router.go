@@ -44,7 +44,8 @@ func (all *Routers) Close() {
 // handled, and may be repeated.
 //
 // In a planned move, the messages that no user code has seen reach the successor, each sender's in their order. Up to 65,536 wait, for up to
-// 70 s of the stop and process.DefaultTimeout after it. So do those that come in the first 6 s after an actor tree has failed.
+// 70 s of the stop and process.DefaultTimeout after it. So do those that come in the first 6 s after an actor tree has failed, and
+// those that have waited for a start that fails.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
 	all.mu.Lock()
@@ -89,6 +90,7 @@ type router struct {
 	numbered    uint64 // the number of the latest message
 	mayReturn   bool   // messages that went to the latest location may still be on their way back over a link
 	move        move
+	bounce      bounce
 	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
 	doubted     location // the latest location of which confirm has warned
 	hasWarned   bool     // a drop has been logged since the router last passed a message on

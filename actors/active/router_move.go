@@ -18,14 +18,15 @@ import (
 //  3. Before it sends to another activation, it knocks at the former door. A link keeps its order, so all has come back before the answer.
 //  4. It passes on what waits in the order of the numbers. What comes back later than that is a dead letter.
 //
-// A tree that has failed sends messages back too. It may restart behind the same door, so the router knocks until that is no longer closed.
+// A failed start and a failed tree send messages back too. The instance may restart behind the same door, so the router knocks until that is
+// no longer closed.
 
 const (
 	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
 	longestMove = 70 * time.Second
 	// maxWaitingInMove replaces maxWaiting during a planned move.
 	maxWaitingInMove = 1 << 16
-	// collectWithin bounds the knock at a former door.
+	// collectWithin bounds the silence of a former door.
 	collectWithin = time.Second
 	// knockEvery is the time between two knocks at a closed door.
 	knockEvery = 50 * time.Millisecond
@@ -37,7 +38,7 @@ const (
 type move struct {
 	from      location
 	began     time.Time // when the router learnt of the stop
-	seenAt    time.Time // when the activation was last seen to be the present one
+	seenAt    time.Time // when the activation was last seen to be the present one, or has last sent a message back
 	knockedAt time.Time // when the latest knock at its door ended
 }
 
@@ -66,6 +67,20 @@ func (m move) capacity() int {
 type returned struct {
 	waiting
 	epoch uint64
+}
+
+// A bounce bounds for how long messages go to and fro while one start after the other fails.
+type bounce struct {
+	upTo  uint64    // the router's latest number at since
+	since time.Time // when the first message up to that number came back
+}
+
+// after returns the bounce that covers a message which has come back.
+func (b bounce) after(msg waiting, latest uint64) bounce {
+	if msg.number > b.upTo {
+		return bounce{upTo: latest, since: msg.since}
+	}
+	return b
 }
 
 // A returnBox has a lock of its own, because a door of this member sends a message back while the router's lock is held.
@@ -109,11 +124,14 @@ func (r *router) takeBack(msg returned) {
 // requeue puts what has come back among the messages that wait. It is called with mu held.
 func (r *router) requeue() {
 	for _, msg := range r.box.take() {
-		if r.over || msg.epoch != r.at.epoch || len(r.waiting) >= maxWaitingInMove {
+		r.bounce = r.bounce.after(msg.waiting, r.numbered)
+		isTooLate := msg.epoch != r.at.epoch || msg.since.Sub(r.bounce.since) >= longestMove
+		if r.over || isTooLate || len(r.waiting) >= maxWaitingInMove {
 			r.giveUp(msg.envelope)
 			continue
 		}
 		r.hold(r.at)
+		r.move.seenAt = time.Now()
 		place, _ := slices.BinarySearchFunc(r.waiting, msg.number, func(w waiting, number uint64) int { return cmp.Compare(w.number, number) })
 		r.waiting = slices.Insert(r.waiting, place, msg.waiting)
 		r.beginDrain()
@@ -138,15 +156,25 @@ func (r *router) collect() {
 	}
 	source, knows := r.target.source.(interface{ HasFailedOver() bool })
 	if isLost := knows && source.HasFailedOver(); !isLost {
-		ctx, cancel := context.WithTimeout(r.life, collectWithin)
-		defer cancel()
-		knockAt(ctx, r.target.system, r.target.doorAt(former))
+		for r.isStillReturning(former) {
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at == former {
 		r.mayReturn = false
 	}
+}
+
+// isStillReturning knocks at a former door. It reports whether messages have come back in place of the answer, which waits behind them.
+func (r *router) isStillReturning(former location) bool {
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(r.life, collectWithin)
+	defer cancel()
+	state := knockAt(ctx, r.target.system, r.target.doorAt(former))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return state == doorSilent && r.move.seenAt.After(began)
 }
 
 // lookForRestart ends a move whose door has opened again, or is gone. All has come back before the door's answer.

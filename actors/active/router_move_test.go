@@ -24,22 +24,30 @@ type leavingRole struct{ context.Context }
 
 func (leavingRole) Active() bool { return true }
 
+// linkedTo returns a second system, each of whose frames takes a time on the way back.
+func linkedTo(here *actor.ActorSystem, eachBack time.Duration) (there *actor.ActorSystem, unlink func()) {
+	there = actorstest.System()
+	here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+	out, back := make(link, 4096), make(link, 4096)
+	go out.deliver(process.Connect(there, back), "here:1")
+	port := process.Connect(here, out)
+	go func() {
+		for frame := range back {
+			time.Sleep(eachBack)
+			port.Arrived("there:1", frame)
+		}
+	}()
+	return there, func() {
+		close(back)
+		close(out)
+	}
+}
+
 // The successor is on the router's own member, so it is ready long before the messages are back.
 func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
-		there := actorstest.System()
-		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
-		out, back := make(link, 16), make(link, 16)
-		defer close(out)
-		defer close(back)
-		go out.deliver(process.Connect(there, back), "here:1")
-		port := process.Connect(here, out)
-		go func() {
-			for frame := range back {
-				time.Sleep(100 * time.Millisecond)
-				port.Arrived("there:1", frame)
-			}
-		}()
+		there, unlink := linkedTo(here, 100*time.Millisecond)
+		defer unlink()
 		leaving := &departure.Departure{}
 		leaving.Close()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
@@ -60,6 +68,38 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		actorstest.Sleep(5 * time.Second)
 		if !slices.Equal(got, []int64{1, 2, 3}) {
 			t.Errorf("arrived: %v", got)
+		}
+	})
+}
+
+// Each message needs 100 ms for its way back, so the last one comes 10 s after the successor is ready.
+func TestARouterWaitsAsLongAsItsBacklogComesBack(t *testing.T) {
+	const backlog = 100
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there, unlink := linkedTo(here, 100*time.Millisecond)
+		defer unlink()
+		leaving := &departure.Departure{}
+		leaving.Close()
+		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
+		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		time.AfterFunc(50*time.Millisecond, shut)
+
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		for n := range int64(backlog) {
+			here.Root.Send(router, wrapperspb.Int64(n))
+		}
+		actorstest.Sleep(150 * time.Millisecond)
+		var inOrder atomic.Int64
+		c.receive(2, func(sent any) {
+			n := sent.(*wrapperspb.Int64Value).GetValue()
+			inOrder.CompareAndSwap(n, n+1)
+		})
+		here.Root.Send(router, wrapperspb.Int64(backlog))
+		if actorstest.Sleep(20 * time.Second); inOrder.Load() != backlog+1 {
+			t.Errorf("%d messages have arrived in order", inOrder.Load())
 		}
 	})
 }
@@ -162,19 +202,8 @@ func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 	for _, down := range []time.Duration{5 * time.Millisecond, 15 * time.Millisecond, 5 * time.Second, 9 * time.Second} {
 		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
-			there := actorstest.System()
-			here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
-			out, back := make(link, 4096), make(link, 4096)
-			defer close(out)
-			defer close(back)
-			go out.deliver(process.Connect(there, back), "here:1")
-			port := process.Connect(here, out)
-			go func() {
-				for frame := range back {
-					time.Sleep(35 * time.Millisecond)
-					port.Arrived("there:1", frame)
-				}
-			}()
+			there, unlink := linkedTo(here, 35*time.Millisecond)
+			defer unlink()
 			var inOrder atomic.Int64
 			instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
 				if msg, is := ctx.Message().(*active.Message); is {
@@ -210,6 +239,57 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 				t.Errorf("without a restart: %v", err)
 			}
 			actorstest.Sleep(2 * time.Second) // until the link is empty
+		})
+	}
+}
+
+// The instance of the failed start needs a while for each message. Then a second start fails at once, and a third opens the door.
+func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
+	const sent = 100
+	for _, each := range []time.Duration{0, 20 * time.Millisecond} {
+		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+			there, unlink := linkedTo(here, 35*time.Millisecond)
+			defer unlink()
+			var inOrder atomic.Int64
+			second := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+				if msg, is := ctx.Message().(*active.Message); is {
+					n := msg.Envelope().Message.(*wrapperspb.Int64Value).GetValue()
+					inOrder.CompareAndSwap(n, n+1)
+				}
+			}))
+			failing := &departure.Departure{}
+			role := leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}
+			var shut func()
+			first := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+				switch msg := ctx.Message().(type) {
+				case time.Duration:
+					time.Sleep(msg)
+					failing.HasFailedToStart.Store(true)
+					ctx.Send(ctx.Self(), "done")
+				case *active.Message:
+					time.Sleep(each)
+					msg.Take()
+				case string:
+					shut()
+					ctx.Stop(ctx.Self())
+					active.Open(there, "till/app", 1, role, second)()
+					active.Open(there, "till/app", 1, leavingRole{t.Context()}, second)
+				}
+			}))
+			shut = active.Open(there, "till/app", 1, role, first)
+			there.Root.Send(first, 298*time.Millisecond)
+
+			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+			defer routers.Close()
+			c.choose(&activation{epoch: 1})
+			router := active.New(here, "till/app", firstThere{c}, routers).Router()
+			for n := range int64(sent) {
+				here.Root.Send(router, wrapperspb.Int64(n))
+				time.Sleep(10 * time.Millisecond)
+			}
+			if actorstest.Sleep(10 * time.Second); inOrder.Load() != sent {
+				t.Errorf("with %v for each: %d messages have arrived in order", each, inOrder.Load())
+			}
 		})
 	}
 }

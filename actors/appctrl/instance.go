@@ -85,6 +85,8 @@ func (i *instance) Receive(c actor.Context) {
 		i.latest.Store(i)
 	case *enter:
 		i.enter(c, msg)
+	case startFailed: // the messages that waited for the start have gone back, so the controller may stop this actor
+		c.Send(i.control, msg)
 	case *pass:
 		i.pass(c, msg)
 	case *adopt:
@@ -140,8 +142,9 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		}
 		return i.app.Start(msg.ctx, msg.start)
 	})
+	departure.Of(msg.ctx).HasFailedToStart.Store(err != nil || msg.ctx.Err() != nil)
 	if err != nil {
-		c.Send(i.control, startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
+		c.Send(c.Self(), startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
 	}
 	i.entered, i.serves = true, true
@@ -215,9 +218,6 @@ func (i *instance) stop() (handover []byte, err error) {
 // deliver has the application handle msg, which came through a door or, if that is nil, directly.
 func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
 	if !i.serves {
-		if call, is := msg.(*process.Request); is && through != nil { // the start has failed, so the call may wait for another
-			call.Refuse(c.ActorSystem().NewLocalPID(active.ID(i.ctx.Instance(), i.ctx.Epoch())))
-		}
 		return
 	}
 	relay, isRelay := i.app.(app.Relay)
