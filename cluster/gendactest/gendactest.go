@@ -161,6 +161,12 @@ func search(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, full scr
 	turns.Lock()
 	defer turns.Unlock()
 	out := play(t, c, s, apps, full)
+	if runsOut(t, c, s, apps, full.seed, out) {
+		t.Logf("seed %d: the writes end without faults too, so none is demanded after the recovery: %s", full.seed, out.problems[0].text)
+		c = new(*c)
+		c.mayRunOut = true
+		out = play(t, c, s, apps, full)
+	}
 	c.total.add(out.tally)
 	if len(out.problems) == 0 {
 		return nil

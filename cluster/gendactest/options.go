@@ -43,6 +43,9 @@ type settings struct {
 	setUp  func(*run) error // calls Program.Setup; nil unless the test is one of RunProgram
 	// configure, if it is not nil, returns the program of a process that starts, in place of the applications and leaders above.
 	configure func(name string, upgraded bool) (node.Config, error)
+	// leastWrites is how many writes a run tries, after its load if need be. With mayRunOut, none has to succeed after the recovery.
+	leastWrites int
+	mayRunOut   bool
 	// hasFaultyCode is true if the test plants faults in its applications, so that a Stop that hangs is no finding.
 	hasFaultyCode bool
 	// serves, if it is not nil, is a call that has to succeed through each member that survives lose-minority.
@@ -102,8 +105,8 @@ func Load(every time.Duration, call func(ctx context.Context, m *Member)) Option
 
 // Writes checks that no acknowledged write is lost. It calls write with a new key five times a second; write must return nil only if
 // the application has acknowledged the key. Writes may fail during the faults. After the recovery, read must find every acknowledged key,
-// and a further write must succeed within the Patience, unless the application has completed, or the test has left its store of entities
-// unavailable. Each Writes of a test is checked.
+// and a further write must succeed within the Patience, unless the application has completed, the test has left its store of entities
+// unavailable, or the writes end in a run without faults too, as when a shop sells out. Each Writes of a test is checked.
 func Writes(write func(ctx context.Context, m *Member, key string) error, read func(ctx context.Context, m *Member, key string) (bool, error)) Option {
 	return func(c *settings) { c.writes = append(c.writes, &writes{write, read}) }
 }

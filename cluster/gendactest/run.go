@@ -97,6 +97,7 @@ type outcome struct {
 	problems []problem
 	events   []event // in order
 	tally    tally
+	writes   int // how many the load has tried
 }
 
 // play runs a script in a bubble of its own.
@@ -165,7 +166,7 @@ func (r *run) isOver() bool {
 func (r *run) outcome() outcome {
 	r.judge.mu.Lock()
 	defer r.judge.mu.Unlock()
-	return outcome{slices.Concat(r.judge.problems, r.judge.misses), inOrder(r.judge.events), r.judge.tally}
+	return outcome{slices.Concat(r.judge.problems, r.judge.misses), inOrder(r.judge.events), r.judge.tally, r.kept.byLoad}
 }
 
 func (r *run) log(name string) *slog.Logger {
@@ -216,9 +217,7 @@ func (r *run) drive() {
 	r.calls.Wait()
 	if settled {
 		r.judgeCuts()
-		for _, w := range r.writes {
-			r.demandWrite(w, wellSince)
-		}
+		demandWrites(r, wellSince)
 		r.judgeWrites()
 		r.look(true)
 		r.endWithLoss()

@@ -7,19 +7,27 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 const writeInterval = 200 * time.Millisecond
 
+// writesEnded is the kind of problem of a service that has taken writes, and takes none after the recovery.
+const writesEnded = "no more service"
+
 // An account is what was written by the options Writes, and acknowledged.
 type account struct {
-	mu    sync.Mutex
-	last  int
-	acked []acknowledged
+	mu   sync.Mutex
+	last int
+	// byLoad is last at the end of the load.
+	byLoad int
+	acked  []acknowledged
 	// targets are the groups for which Member.Active was called since takeTargets.
 	targets []string
 }
@@ -87,6 +95,29 @@ func (r *run) judgeWrites() {
 	}
 }
 
+// demandWrites is demandWrite for each option Writes.
+func demandWrites(r *run, wellSince time.Duration) {
+	r.kept.byLoad = r.kept.last
+	if r.mayRunOut {
+		return
+	}
+	for _, w := range r.writes {
+		r.demandWrite(w, wellSince)
+	}
+	for r.kept.last < r.leastWrites && !r.judge.failed() {
+		r.demandWrite(r.writes[r.kept.last%len(r.writes)], r.now())
+	}
+}
+
+// runsOut reports whether a run has found that writes end, and they end without faults too, as in a shop that sells out.
+func runsOut(t *testing.T, c *settings, s *spec.Spec, apps app.Registry, seed uint64, faulty outcome) bool {
+	t.Helper()
+	ends := func(out outcome) bool { return len(out.problems) > 0 && out.problems[0].kind == writesEnded }
+	control := *c
+	control.leastWrites = faulty.writes + len(c.writes)
+	return ends(faulty) && ends(play(t, &control, s, apps, script{seed: seed}))
+}
+
 // demandWrite finds a service that takes no write although all has been well since a moment. If the load has had no acknowledgement since
 // then, it writes on through each member in turn.
 func (r *run) demandWrite(w *writes, wellSince time.Duration) {
@@ -94,6 +125,10 @@ func (r *run) demandWrite(w *writes, wellSince time.Duration) {
 		return
 	}
 	acked, tried, deadline := len(r.kept.acked), r.kept.last, r.now()+r.patience
+	kind := "no service"
+	if slices.ContainsFunc(r.kept.acked, func(a acknowledged) bool { return a.by == w }) {
+		kind = writesEnded
+	}
 	r.kept.takeTargets()
 	for turn := 0; !r.judge.failed(); turn++ {
 		r.supervise()
@@ -108,7 +143,7 @@ func (r *run) demandWrite(w *writes, wellSince time.Duration) {
 			return
 		}
 		if r.now() > deadline {
-			r.judge.find("no service", "all is well, and no write succeeds for %v. Before that, %d of %d were acknowledged. The last error: %v", r.patience, acked, tried, err)
+			r.judge.find(kind, "all is well, and no write succeeds for %v. Before that, %d of %d were acknowledged. The last error: %v", r.patience, acked, tried, err)
 		}
 	}
 }

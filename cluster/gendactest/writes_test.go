@@ -5,6 +5,7 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -81,6 +82,37 @@ func TestADeadServicePassesNoCheck(t *testing.T) {
 				t.Errorf("found %q, want %q:\n%s", got, c.want, out.timeline())
 			}
 		})
+	}
+}
+
+func TestAShopMaySellOut(t *testing.T) {
+	for name, c := range map[string]struct {
+		stock     int64
+		closesFor time.Duration
+		fails     bool
+	}{
+		"before the fault":           {stock: 2},
+		"after the time without one": {stock: 50},
+		"it is dead, with stock":     {stock: 1000, closesFor: time.Hour, fails: true},
+		"it has never had any":       {fails: true},
+	} {
+		var sold atomic.Int64
+		limited := func(settings *settings) {
+			sales()(settings)
+			sell := settings.writes[0].write
+			settings.writes[0].write = func(ctx context.Context, m *Member, key string) error {
+				if sold.Add(1) > c.stock {
+					return errors.New("sold out")
+				}
+				return sell(ctx, m, key)
+			}
+		}
+		s := script{1, []fault{{at: time.Second, what: "kill", on: []string{"m2"}, last: 15 * time.Second}}}
+		settings := defaults([]Option{limited, Before(func() { sold.Store(0) }), Within(time.Second), Patience(10 * time.Second)})
+		apps := app.Registry{"till": func() app.App { return &closingTill{closesFor: c.closesFor} }, "report": newTill}
+		if f := search(t, settings, parse(t, shopOf(tillGroup, reportGroup)), apps, s); (f != nil) != c.fails {
+			t.Errorf("%s: %v", name, f)
+		}
 	}
 }
 
