@@ -19,6 +19,9 @@ import (
 // arrivalHolds is for how long the units must be seen to run. A command without a readiness check runs for a moment even if it fails.
 const arrivalHolds = 250 * time.Millisecond
 
+// retriedWithin is how soon Go code without an active is tried again. Until then, an alarm may stand for failures from before the wish.
+const retriedWithin = 5 * time.Second
+
 // askToEmpty is askFor for such a wish. It fails if a unit is down because its start has failed on the other members.
 func askToEmpty(cmd *cobra.Command, member admin.Client, w model.Wish, wait time.Duration) (model.Wish, error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), wait)
@@ -45,7 +48,7 @@ func askToEmpty(cmd *cobra.Command, member admin.Client, w model.Wish, wait time
 
 // awaitArrival returns the alarm of a unit that has failed to arrive. A start that outlasts ctx is no failure, and is only told.
 func awaitArrival(ctx context.Context, left []admin.Group, look func() (admin.Overview, error), tell io.Writer) (down string) {
-	doubt, calmSince := "", time.Now()
+	doubt, calmSince, retried := "", time.Now(), time.Now().Add(retriedWithin)
 	for {
 		began := time.Now()
 		if now, err := look(); err == nil {
@@ -53,17 +56,17 @@ func awaitArrival(ctx context.Context, left []admin.Group, look func() (admin.Ov
 		} else if doubt == "" {
 			doubt = "it is not known whether the units run elsewhere: " + err.Error()
 		}
-		if doubt != "" {
+		if doubt != "" || down != "" {
 			calmSince = time.Now()
 		}
-		if down != "" || began.Sub(calmSince) >= arrivalHolds {
+		if (down != "" && began.After(retried)) || began.Sub(calmSince) >= arrivalHolds {
 			return down
 		}
 		if pause(ctx, max(pollStatus, 4*time.Since(began))) != nil { // a large cluster has other work to do
 			if doubt != "" {
 				fmt.Fprintln(tell, doubt)
 			}
-			return ""
+			return down
 		}
 	}
 }

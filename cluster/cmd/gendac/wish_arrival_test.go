@@ -33,6 +33,7 @@ func TestWhatBecomesOfTheUnitsOfAnEmptiedMember(t *testing.T) {
 		"every start fails":      {looks: []admin.Overview{starts, fails}, down: nobody},
 		"it runs for a moment":   {looks: []admin.Overview{runs, fails}, down: nobody},
 		"its standby has failed": {looks: []admin.Overview{failedAt("b1")}, down: nobody},
+		"it is tried again":      {looks: []admin.Overview{failedAt("b1"), failedAt("b1"), starts, runs}},
 		"its start is slow":      {looks: []admin.Overview{starts}, told: "g/1 does not run yet: gendac why g/1\n"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
