@@ -3,7 +3,7 @@ package outcome
 import "time"
 
 // A Jam is a backlog whose callers Tally.Skips cannot see: futures, and calls that have been passed on to another actor. What user code has
-// seen must be finished, so a jam is cleared by refusing new requests. That harms nobody, because it begins only when nobody is served.
+// seen must be finished, so a jam is cleared by refusing new requests. Patient callers are refused too, so it begins only when nobody is served.
 // The zero value is no jam.
 type Jam struct {
 	since      Queue // the queue at the start of the watch, or of the refusals
