@@ -90,7 +90,6 @@ type router struct {
 	numbered    uint64 // the number of the latest message
 	mayReturn   bool   // messages that went to the latest location may still be on their way back over a link
 	move        move
-	bounce      bounce
 	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
 	doubted     location // the latest location of which confirm has warned
 	hasWarned   bool     // a drop has been logged since the router last passed a message on

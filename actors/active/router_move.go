@@ -69,20 +69,6 @@ type returned struct {
 	epoch uint64
 }
 
-// A bounce bounds for how long messages go to and fro while one start after the other fails.
-type bounce struct {
-	upTo  uint64    // the router's latest number at since
-	since time.Time // when the first message up to that number came back
-}
-
-// after returns the bounce that covers a message which has come back.
-func (b bounce) after(msg waiting, latest uint64) bounce {
-	if msg.number > b.upTo {
-		return bounce{upTo: latest, since: msg.since}
-	}
-	return b
-}
-
 // A returnBox has a lock of its own, because a door of this member sends a message back while the router's lock is held.
 type returnBox struct {
 	mu       sync.Mutex
@@ -124,9 +110,7 @@ func (r *router) takeBack(msg returned) {
 // requeue puts what has come back among the messages that wait. It is called with mu held.
 func (r *router) requeue() {
 	for _, msg := range r.box.take() {
-		r.bounce = r.bounce.after(msg.waiting, r.numbered)
-		isTooLate := msg.epoch != r.at.epoch || msg.since.Sub(r.bounce.since) >= longestMove
-		if r.over || isTooLate || len(r.waiting) >= maxWaitingInMove {
+		if r.over || msg.epoch != r.at.epoch || len(r.waiting) >= maxWaitingInMove {
 			r.giveUp(msg.envelope)
 			continue
 		}

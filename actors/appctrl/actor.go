@@ -183,6 +183,20 @@ func (h *shell) terminate(error) {
 	}
 }
 
+// kill ends the role and the instance. Behind a start wait messages that nobody has seen, and a poison lets them go back to their routers.
+func (h *shell) kill(ctx actor.Context) {
+	starter := h.latest.Load()
+	if h.told != Starting || h.role.departure == nil || starter == nil {
+		h.role.leave()
+		ctx.Stop(h.inst)
+		return
+	}
+	starter.isDiscarded.Store(true)
+	h.role.departure.HasFailedToStart.Store(true)
+	h.role.leave()
+	ctx.Poison(h.inst)
+}
+
 func (h *shell) perform(ctx actor.Context, effect effect) {
 	switch fx := effect.(type) {
 	case spawnInstance:
@@ -212,8 +226,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case follow:
 		ctx.Send(h.inst, &fx)
 	case killInstance:
-		h.role.leave()
-		ctx.Stop(h.inst)
+		h.kill(ctx)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
 			found := app.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
 			time.AfterFunc(hangGrace, func() { h.noteHang(killed, found) })

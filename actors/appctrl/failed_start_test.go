@@ -101,30 +101,62 @@ func TestARouterLosesNothingToAStartThatIsCutShort(t *testing.T) {
 	}
 }
 
-func TestAMessageDoesNotOutlastFailingStartsForEver(t *testing.T) {
-	var fails, isHandled atomic.Bool
-	start := func() error {
-		if !fails.Load() {
-			return nil
+func TestARouterLosesNothingToAStartThatTimesOut(t *testing.T) {
+	var hangs atomic.Bool
+	var handled atomic.Int64
+	start := func(role *app.Context, _ app.Start) error {
+		if hangs.Swap(false) {
+			<-role.Done()
+			return role.Err()
 		}
-		time.Sleep(200 * time.Millisecond)
-		return errors.New("the database is away")
+		return nil
 	}
-	for outage, arrives := range map[uint64]bool{60: true, 80: false} {
-		byDefault(t, startingBy(start, func(int) { isHandled.Store(true) })["top"], func(t *testing.T, s *stage) {
+	tree := actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case int:
+			handled.Add(1)
+		case *actor.Started:
+			_ = start(app.From(ctx), app.Start{})
+		}
+	})
+	plain := &play{start: start, receive: func(*app.Context, any) { handled.Add(1) }}
+	for name, newApp := range map[string]func() app.App{"top": app.Props("", tree), "plain": plain.instance} {
+		byDefault(t, newApp, func(t *testing.T, s *stage) {
 			source := moving{fixed{address: s.system.Address()}, new(atomic.Uint64)}
+			source.present.Store(3)
+			hangs.Store(true)
+			s.tell(s.active(3))
 			to := active.New(s.system, "pair/switch", source, &active.Routers{}).Router()
-			for second := range outage + 1 {
-				fails.Store(second < outage)
-				source.present.Store(3 + second)
-				if s.tell(s.active(3 + second)); second == 0 {
-					s.system.Root.Send(to, 0)
-				}
-				time.Sleep(time.Second)
+			for n := range 110 {
+				s.system.Root.Send(to, n)
+				time.Sleep(100 * time.Millisecond)
 			}
-			if isHandled.Swap(false) != arrives {
-				t.Errorf("after %d s, want it handled: %v", outage, arrives)
+			source.present.Store(4)
+			s.tell(s.active(4))
+			if time.Sleep(time.Second); handled.Load() != 110 {
+				t.Errorf("%s: %d messages were handled", name, handled.Load())
 			}
-		}, func(config *appctrl.Config) { config.Limits.MaxRestarts = 0 })
+			handled.Store(0)
+		}, func(c *appctrl.Config) { c.Limits.StartTimeout, c.Limits.MaxRestarts = 10*time.Second, 0 })
 	}
+}
+
+func TestAPromotionThatHasTimedOutInTheMailboxNeverBegins(t *testing.T) {
+	var promotions atomic.Int64
+	blocks := &play{start: func(role *app.Context, s app.Start) error {
+		if s.Role == app.Active {
+			promotions.Add(1)
+		} else {
+			role.System().Root.Send(role.Self(), "block")
+		}
+		return nil
+	}, receive: func(*app.Context, any) { time.Sleep(20 * time.Second) }}
+	onStage(t, func(*stage) app.App { return blocks }, func(t *testing.T, s *stage) {
+		s.tell(appctrl.Goal{Want: appctrl.Standby, Epoch: 1})
+		s.tell(s.active(2))
+		time.Sleep(time.Minute)
+		if got := s.reported(); promotions.Load() != 0 {
+			t.Errorf("the abandoned instance was promoted:\n%s", got)
+		}
+	}, func(c *appctrl.Config) { c.Limits.StartTimeout, c.Limits.MaxRestarts = 10*time.Second, 0 })
 }

@@ -71,6 +71,8 @@ type instance struct {
 	ended   atomic.Bool
 	watch   *health.Watch // of the role that is entered
 
+	isDiscarded atomic.Bool // a poison is on its way, and the application gets nothing before it
+
 	stopwatch *stopwatch // nil until something is timed
 }
 
@@ -79,6 +81,9 @@ func (*instance) AnswersCalls() {}
 
 // Receive runs one order, or passes one message to the application.
 func (i *instance) Receive(c actor.Context) {
+	if i.isDiscarded.Load() && !outlastsDiscard(c.Message()) {
+		return
+	}
 	switch msg := c.Message().(type) {
 	case *origin:
 		i.origin = *msg
@@ -127,6 +132,14 @@ func (i *instance) Receive(c actor.Context) {
 	runtime.KeepAlive(i) // so that a stack shows the receiver
 }
 
+func outlastsDiscard(msg any) bool {
+	switch msg.(type) {
+	case *active.Message, *actor.Stopping, *actor.Stopped:
+		return true
+	}
+	return false
+}
+
 func (i *instance) enter(c actor.Context, msg *enter) {
 	i.watch.End()
 	if i.ctx != nil {
@@ -142,7 +155,9 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		}
 		return i.app.Start(msg.ctx, msg.start)
 	})
-	departure.Of(msg.ctx).HasFailedToStart.Store(err != nil || msg.ctx.Err() != nil)
+	if err != nil || msg.ctx.Err() != nil {
+		departure.Of(msg.ctx).HasFailedToStart.Store(true)
+	}
 	if err != nil {
 		c.Send(c.Self(), startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
