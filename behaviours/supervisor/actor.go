@@ -63,7 +63,7 @@ type shell struct {
 
 	persistent    sync.Map                 // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
 	nameWaits     map[uint64]*nameWait     // by gen
-	waitedForName map[string]time.Duration // by ID, since the child's last spawn
+	waitedForName map[string]time.Duration // by name, since the last spawn under it
 }
 
 // record is one incarnation of a child.
@@ -73,6 +73,7 @@ type record struct {
 	crew  *crew // nil in a supervisor that knows its children by ID
 	count tally
 	told  bool // to stop
+	isUp  bool // the supervisor has heard that it has begun
 
 	props   *actor.Props // of a child with an ID, and what was prepared from them
 	nursery *process.Nursery
@@ -125,6 +126,12 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 		return h.lookForName(ctx, msg)
 	case misnamed:
 		return h.failMisnamed(ctx, msg)
+	case began:
+		rec := h.current.get(msg.gen)
+		if rec != nil {
+			rec.isUp = true
+		}
+		return stamped(msg), h.nameWaits[msg.gen] == nil // otherwise it is the word of an incarnation that was misnamed
 	case event: // from a timer, or from a child's own turn
 		return stamped(msg), true
 	case *actor.Touched: // a plain actor's word that it has started
@@ -162,6 +169,7 @@ func (h *shell) touched(pid *actor.PID) (event, bool) {
 		return nil, false
 	}
 	rec.begin()
+	rec.isUp = true
 	return began{rec.of, time.Now()}, rec.crew == nil
 }
 
@@ -195,7 +203,10 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 			h.stop(ctx, gen)
 		}
 	case abandon:
-		delete(h.nameWaits, f.gen)
+		if w := h.nameWaits[f.gen]; w != nil {
+			delete(h.nameWaits, f.gen)
+			w.rec.lose()
+		}
 		if rec := h.current.get(f.gen); rec != nil {
 			h.forget(rec)
 			process.Abandon(ctx, rec.child.PID)

@@ -16,7 +16,7 @@ import (
 // abandoned actor may still write there:
 //
 //  1. No persistent actor starts at or below a substitute name.
-//  2. Once one has been refused, that child fails and waits for its own name. The wait is part of its start.
+//  2. Once one has been refused, that child is stopped and waits for its own name. The wait is part of its start.
 //  3. After maxNameWait the supervisor ends. Failed starts at such intervals would never add up to MaxRestarts, and so hide the outage.
 
 // nameLookEvery is the time between two looks at a name. A Watch would be answered when the holder begins to stop, which is too early.
@@ -27,7 +27,9 @@ const maxNameWait = 25 * time.Second
 
 // A nameWait is a spawn that waits for the child's own name. It is also the message of its timer.
 type nameWait struct {
-	next        spawn
+	rec         *record // not yet among the current ones
+	name        string
+	spawn       func(actor.Context) error
 	isCancelled bool
 }
 
@@ -43,10 +45,7 @@ func (h *shell) spawn(ctx actor.Context, f spawn) {
 	case err == nil:
 		delete(h.waitedForName, f.id)
 	case h.isPersistent(f.id):
-		ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
-			slog.String("supervisor", ctx.Self().GetId()), slog.String("child", f.id))
-		h.nameWaits[f.gen] = &nameWait{next: f}
-		process.After(ctx, nameLookEvery, h.nameWaits[f.gen])
+		h.awaitName(ctx, h.waitOf(f))
 	default:
 		ctx.Send(ctx.Self(), unspawned{f.of, err, time.Now()})
 	}
@@ -60,10 +59,10 @@ func (h *shell) isPersistent(id string) bool {
 func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	rec := &record{of: f.of}
 	system, self := ctx.ActorSystem(), ctx.Self()
-	if name != f.id {
+	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
 			h.persistent.Store(rec.id, true)
-			system.Root.Send(self, misnamed{rec, why})
+			system.Root.Send(self, misnamed{rec, asked, why})
 		}))
 	}
 	if hostapi.HasPubSub(system) {
@@ -100,39 +99,59 @@ func (h *shell) endVacancy(ctx actor.Context, gen uint64) {
 
 // A misnamed says that a persistent actor was refused in the tree of a child. A plain actor in between may keep that panic to itself.
 type misnamed struct {
-	rec *record
-	why error
+	rec   *record
+	spawn spawn
+	why   error
 }
 
+// failMisnamed stops the child. If it is still starting, that start goes on under its own name: a failed first start would end the supervisor.
 func (h *shell) failMisnamed(ctx actor.Context, m misnamed) (event, bool) {
 	pid := m.rec.child.PID
 	if h.byPID[pid] != m.rec {
 		return nil, false
 	}
 	ctx.Stop(pid)
+	if !m.rec.isUp && !m.rec.told {
+		h.forget(m.rec)
+		h.awaitName(ctx, h.waitOf(m.spawn))
+		return nil, false
+	}
 	return failed{m.rec.of, m.rec.count.begun(), m.why, time.Now(), pid.GetId()}, true
+}
+
+func (h *shell) waitOf(f spawn) *nameWait {
+	return &nameWait{rec: &record{of: f.of}, name: f.id, spawn: func(ctx actor.Context) error { return h.spawnAs(ctx, f, f.id) }}
+}
+
+func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
+	ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
+		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
+	h.nameWaits[w.rec.gen] = w
+	process.After(ctx, nameLookEvery, w)
 }
 
 // lookForName spawns the child if its name is free. It returns an event if the spawn has failed for good.
 func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
-	f := w.next
-	if h.nameWaits[f.gen] != w {
+	if h.nameWaits[w.rec.gen] != w {
 		return nil, false
 	}
-	h.waitedForName[f.id] += nameLookEvery
-	name, err := ctx.Self().GetId()+"/"+f.id, actor.ErrNameExists
+	h.waitedForName[w.name] += nameLookEvery
+	name, err := ctx.Self().GetId()+"/"+w.name, actor.ErrNameExists
 	switch _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(name); {
 	case w.isCancelled:
 	case !isTaken:
-		delete(h.waitedForName, f.id)
-		err = h.spawnAs(ctx, f, f.id)
+		delete(h.waitedForName, w.name)
+		err = w.spawn(ctx)
 	default:
 		process.After(ctx, nameLookEvery, w)
-		if h.waitedForName[f.id] < maxNameWait {
+		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		return halt{&StartError{ID: f.id, Reason: fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)}}, true
+		return halt{&StartError{ID: w.rec.id, Reason: fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)}}, true
 	}
-	delete(h.nameWaits, f.gen)
-	return unspawned{f.of, err, time.Now()}, err != nil
+	delete(h.nameWaits, w.rec.gen)
+	if err != nil {
+		w.rec.lose()
+	}
+	return unspawned{w.rec.of, err, time.Now()}, err != nil
 }

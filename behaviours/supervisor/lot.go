@@ -66,21 +66,35 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	h.lots[f.lot] = c
 	c.left.Store(int64(len(f.args)) + 1)
 	name := ""
-	if f.formerPID != "" && h.isPersistent(h.spec.Children[0].ID) { // the journal is under that name; the start fails while it is taken
+	if f.formerPID != "" && h.isPersistent(h.spec.Children[0].ID) { // the journal is under that name
 		name = path.Base(f.formerPID)
 	}
 	records := make([]record, len(f.args))
 	for i, arg := range f.args {
 		rec := &records[i]
 		rec.of, rec.crew = of{h.spec.Children[0].ID, f.first + uint64(i)}, c
-		if err := h.bearInstance(ctx, rec, name, arg); err != nil {
+		switch err := h.bearInstance(ctx, rec, name, arg); {
+		case err == nil:
+			c.pids[i] = rec.child.PID
+		case name != "" && errors.Is(err, actor.ErrNameExists):
+			h.awaitName(ctx, h.waitOfInstance(rec, name, arg))
+		default:
 			ctx.Send(self, unspawned{rec.of, err, time.Now()}) // before the lot can land
 			rec.lose()
-			continue
 		}
-		c.pids[i] = rec.child.PID
 	}
 	c.settled()
+}
+
+// waitOfInstance is for an instance that is restarted, and so is alone in its lot.
+func (h *shell) waitOfInstance(rec *record, name string, arg any) *nameWait {
+	return &nameWait{rec: rec, name: name, spawn: func(ctx actor.Context) error {
+		rec.crew.left.Add(1)
+		defer rec.crew.settled()
+		err := h.bearInstance(ctx, rec, name, arg)
+		rec.crew.pids[0] = rec.child.PID
+		return err
+	}}
 }
 
 // instanceNursery prepares the Props of instances. A persistent one gets only a warning, because its provider may have keys of its own, and
@@ -118,6 +132,9 @@ func (h *shell) muster(lot uint64) mustered {
 	}
 	for i := range c.pids {
 		rec := h.current.get(c.first + uint64(i))
+		if w := h.nameWaits[c.first+uint64(i)]; w != nil {
+			rec = w.rec
+		}
 		if rec != nil && rec.count.v.CompareAndSwap(0, tallyLost) { // unless it has begun by now
 			c.lost.Store(true)
 			m.absent = append(m.absent, rec.gen)

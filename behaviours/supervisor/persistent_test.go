@@ -63,11 +63,74 @@ func TestAPersistentInstanceKeepsItsNameInARestart(t *testing.T) {
 	}
 }
 
+func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
+	for name, c := range map[string]struct {
+		busy, start, shutdown, stopsAfter time.Duration
+		starts                            int
+		ends                              bool
+	}{
+		"slow":                     {busy: 7 * time.Second, starts: 2},
+		"slower than a start":      {busy: 9 * time.Second, start: 3 * time.Second, starts: 2},
+		"hung":                     {busy: 5 * time.Minute, starts: 1, ends: true},
+		"hung, with a short start": {busy: 5 * time.Minute, start: 6 * time.Second, starts: 1, ends: true},
+		"stopped meanwhile":        {busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, starts: 1, ends: true},
+		"killed meanwhile": {
+			busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, shutdown: supervisor.BrutalKill, starts: 1, ends: true,
+		},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			started := make(chan string, 10)
+			book := actor.PropsFromProducer(func() actor.Actor {
+				return journaled{func(ctx actor.Context) {
+					switch msg := ctx.Message().(type) {
+					case *actor.Started:
+						started <- ctx.Self().GetId()
+					case time.Duration:
+						time.Sleep(msg)
+					}
+				}}
+			})
+			session := actor.PropsFromFunc(func(ctx actor.Context) {
+				switch ctx.Message().(type) {
+				case *actor.Started:
+					_, _ = ctx.SpawnNamed(book, "book")
+				case string:
+					panic("a bad request")
+				}
+			})
+			template := supervisor.Child{ID: "x", Props: session, Start: c.start, Shutdown: c.shutdown}
+			top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, MaxRestarts: 3, Children: []supervisor.Child{template}}))
+			pid, err := supervisor.StartOne(t.Context(), system, top, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			id := pid.GetId() + "/book"
+			system.Root.Send(system.NewLocalPID(id), c.busy)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Send(pid, "panic")
+			if c.stopsAfter > 0 {
+				time.AfterFunc(c.stopsAfter, func() { system.Root.Stop(top) })
+			}
+			actorstest.Sleep(time.Minute)
+			if _, runs := system.ProcessRegistry.GetLocal(top.GetId()); runs == c.ends || len(started) != c.starts {
+				t.Errorf("%s: %d starts, and the supervisor runs: %v", name, len(started), runs)
+			}
+			for range len(started) {
+				if got := <-started; got != id {
+					t.Errorf("%s: started as %s", name, got)
+				}
+			}
+			actorstest.Sleep(10 * time.Minute)
+		})
+	}
+}
+
 func TestAPersistentChildWaitsForItsName(t *testing.T) {
 	belowTwo := func(book *actor.Props) *actor.Props { return belowPlain(belowPlain(book)) }
 	belowSupervisor := func(book *actor.Props) *actor.Props {
 		return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
 	}
+	deep := func(book *actor.Props) *actor.Props { return belowPlain(belowSupervisor(belowPlain(book))) }
 	for name, c := range map[string]struct {
 		tree           func(book *actor.Props) *actor.Props
 		id             string
@@ -77,9 +140,10 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 	}{
 		"slow":               {tree: itself, id: "top/x", busy: 7 * time.Second},
 		"killed":             {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
-		"below a plain one":  {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second, restarts: 2},
+		"below a plain one":  {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second},
 		"below two":          {tree: belowTwo, id: "top/x/book/book", busy: 7 * time.Second, restarts: 2},
 		"below a supervisor": {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
+		"in a first start":   {tree: deep, id: "top/x/book/book/book", busy: 7 * time.Second},
 		"hung":               {tree: itself, id: "top/x", busy: 5 * time.Minute, givesUp: true},
 		"hung and killed":    {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill, givesUp: true},
 	} {
