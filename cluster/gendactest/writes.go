@@ -18,7 +18,7 @@ import (
 
 const writeInterval = 200 * time.Millisecond
 
-// writesEnded is the kind of problem of a service that has taken writes, and takes none after the recovery.
+// writesEnded is the kind of problem of a service that has taken writes, and refuses all after the recovery.
 const writesEnded = "no more service"
 
 // An account is what was written by the options Writes, and acknowledged.
@@ -125,16 +125,17 @@ func (r *run) demandWrite(w *writes, wellSince time.Duration) {
 		return
 	}
 	acked, tried, deadline := len(r.kept.acked), r.kept.last, r.now()+r.patience
-	kind := "no service"
-	if slices.ContainsFunc(r.kept.acked, func(a acknowledged) bool { return a.by == w }) {
-		kind = writesEnded
-	}
+	hasWorked := slices.ContainsFunc(r.kept.acked, func(a acknowledged) bool { return a.by == w })
 	r.kept.takeTargets()
 	for turn := 0; !r.judge.failed(); turn++ {
 		r.supervise()
 		members := (&Cluster{run: r}).Members()
 		ctx, cancel := context.WithTimeout(context.Background(), callTime)
 		err := r.write(ctx, members[turn%len(members)], w)
+		kind := "no service"
+		if isAnswered := ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded); hasWorked && isAnswered {
+			kind = writesEnded
+		}
 		cancel()
 		actorstest.Sleep(writeInterval)
 		// A store of entities is the test's own mock. Its outage fails the reads, unless the test means to leave it down.

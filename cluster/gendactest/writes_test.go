@@ -89,11 +89,13 @@ func TestAShopMaySellOut(t *testing.T) {
 	for name, c := range map[string]struct {
 		stock     int64
 		closesFor time.Duration
+		isMute    bool
 		fails     bool
 	}{
 		"before the fault":           {stock: 2},
 		"after the time without one": {stock: 50},
 		"it is dead, with stock":     {stock: 1000, closesFor: time.Hour, fails: true},
+		"it stops answering":         {stock: 2, isMute: true, fails: true},
 		"it has never had any":       {fails: true},
 	} {
 		var sold atomic.Int64
@@ -102,6 +104,9 @@ func TestAShopMaySellOut(t *testing.T) {
 			sell := settings.writes[0].write
 			settings.writes[0].write = func(ctx context.Context, m *Member, key string) error {
 				if sold.Add(1) > c.stock {
+					if c.isMute {
+						<-ctx.Done()
+					}
 					return errors.New("sold out")
 				}
 				return sell(ctx, m, key)
