@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -77,6 +78,7 @@ type record struct {
 
 	props   *actor.Props // of a child with an ID, and what was prepared from them
 	nursery *process.Nursery
+	refused atomic.Pointer[spawn] // set once a persistent actor of its tree has been refused
 }
 
 func newShell(ctx actor.Context, spec Spec) *shell {
@@ -105,9 +107,9 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Futures: true,
 		Ready:   h.core.ready,
 		Stop:    func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
-		Failed: func(_ actor.Context, pid *actor.PID, reason error) (event, bool) {
+		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {
 			rec, ok := h.byPID[pid]
-			if !ok {
+			if !ok || h.startsAnew(ctx, rec) {
 				return nil, false
 			}
 			return failed{rec.of, rec.count.begun(), reason, time.Now(), pid.GetId()}, true
@@ -137,7 +139,7 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 	case *actor.Touched: // a plain actor's word that it has started
 		return h.touched(msg.GetWho())
 	case *actor.Terminated:
-		return h.terminated(msg.GetWho())
+		return h.terminated(ctx, msg.GetWho())
 	case *process.Request:
 		return h.request(ctx, msg)
 	}
@@ -173,9 +175,9 @@ func (h *shell) touched(pid *actor.PID) (event, bool) {
 	return began{rec.of, time.Now()}, rec.crew == nil
 }
 
-func (h *shell) terminated(pid *actor.PID) (event, bool) {
+func (h *shell) terminated(ctx actor.Context, pid *actor.PID) (event, bool) {
 	rec, ok := h.byPID[pid]
-	if !ok {
+	if !ok || h.startsAnew(ctx, rec) {
 		return nil, false
 	}
 	h.forget(rec)

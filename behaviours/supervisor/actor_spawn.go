@@ -62,7 +62,8 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
 			h.persistent.Store(rec.id, true)
-			system.Root.Send(self, misnamed{rec, asked, why})
+			rec.refused.Store(&asked)
+			system.Root.Send(self, misnamed{rec, why})
 		}))
 	}
 	if hostapi.HasPubSub(system) {
@@ -99,24 +100,30 @@ func (h *shell) endVacancy(ctx actor.Context, gen uint64) {
 
 // A misnamed says that a persistent actor was refused in the tree of a child. A plain actor in between may keep that panic to itself.
 type misnamed struct {
-	rec   *record
-	spawn spawn
-	why   error
+	rec *record
+	why error
 }
 
-// failMisnamed stops the child. If it is still starting, that start goes on under its own name: a failed first start would end the supervisor.
 func (h *shell) failMisnamed(ctx actor.Context, m misnamed) (event, bool) {
 	pid := m.rec.child.PID
-	if h.byPID[pid] != m.rec {
+	if h.byPID[pid] != m.rec || h.startsAnew(ctx, m.rec) {
 		return nil, false
 	}
 	ctx.Stop(pid)
-	if !m.rec.isUp && !m.rec.told {
-		h.forget(m.rec)
-		h.awaitName(ctx, h.waitOf(m.spawn))
-		return nil, false
-	}
 	return failed{m.rec.of, m.rec.count.begun(), m.why, time.Now(), pid.GetId()}, true
+}
+
+// startsAnew reports whether a child is misnamed and has not begun. It is then stopped, and its start goes on under its own name, because a
+// failed first start would end the supervisor. The child's panic and its end can overtake the misnamed, so they come here too.
+func (h *shell) startsAnew(ctx actor.Context, rec *record) bool {
+	f := rec.refused.Load()
+	if f == nil || rec.isUp || rec.told {
+		return false
+	}
+	ctx.Stop(rec.child.PID)
+	h.forget(rec)
+	h.awaitName(ctx, h.waitOf(*f))
+	return true
 }
 
 func (h *shell) waitOf(f spawn) *nameWait {

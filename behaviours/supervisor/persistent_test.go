@@ -1,8 +1,12 @@
 package supervisor_test
 
 import (
+	"fmt"
+	"runtime"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -99,7 +103,14 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 				}
 			})
 			template := supervisor.Child{ID: "x", Props: session, Start: c.start, Shutdown: c.shutdown}
-			top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, MaxRestarts: 3, Children: []supervisor.Child{template}}))
+			spec := supervisor.Spec{Strategy: supervisor.SimpleOneForOne, MaxRestarts: 3, Children: []supervisor.Child{template}}
+			var ups atomic.Int64
+			spec.Report = func(n supervisor.Notice) {
+				if n.What == supervisor.Started {
+					ups.Add(1)
+				}
+			}
+			top := system.Root.Spawn(supervisor.Props(spec))
 			pid, err := supervisor.StartOne(t.Context(), system, top, nil)
 			if err != nil {
 				t.Fatal(err)
@@ -115,6 +126,9 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 			if _, runs := system.ProcessRegistry.GetLocal(top.GetId()); runs == c.ends || len(started) != c.starts {
 				t.Errorf("%s: %d starts, and the supervisor runs: %v", name, len(started), runs)
 			}
+			if ups.Load() != int64(c.starts) {
+				t.Errorf("%s: %d starts were reported", name, ups.Load())
+			}
 			for range len(started) {
 				if got := <-started; got != id {
 					t.Errorf("%s: started as %s", name, got)
@@ -126,9 +140,15 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 }
 
 func TestAPersistentChildWaitsForItsName(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // so that a child's panic overtakes the word that it is misnamed
 	belowTwo := func(book *actor.Props) *actor.Props { return belowPlain(belowPlain(book)) }
 	belowSupervisor := func(book *actor.Props) *actor.Props {
-		return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
+		report := func(n supervisor.Notice) {
+			if strings.Contains(fmt.Sprint(n), "is not started") {
+				t.Errorf("a refusal has counted as a failure: %v", n)
+			}
+		}
+		return supervisor.Props(supervisor.Spec{Report: report, Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
 	}
 	deep := func(book *actor.Props) *actor.Props { return belowPlain(belowSupervisor(belowPlain(book))) }
 	for name, c := range map[string]struct {
@@ -171,6 +191,8 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 			actorstest.Sleep(time.Millisecond)
 			system.Root.Stop(system.NewLocalPID("top/sibling"))
 			actorstest.Sleep(10 * time.Minute)
+			defer actorstest.Sleep(time.Minute)
+			defer system.Root.Stop(system.NewLocalPID("top"))
 			want := []string{c.id, c.id}
 			if c.givesUp {
 				want = want[:1]
