@@ -187,6 +187,7 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 			if _, err := supervisor.StartWait(t.Context(), system.Root, spec, "top"); err != nil {
 				t.Fatal(err)
 			}
+			actorstest.Sleep(time.Millisecond) // a plain actor does not wait for its children's start
 			system.Root.Send(system.NewLocalPID(c.id), c.busy)
 			actorstest.Sleep(time.Millisecond)
 			system.Root.Stop(system.NewLocalPID("top/sibling"))
