@@ -132,6 +132,10 @@ func (d *database) operate(_ context.Context, m *Member) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	a := &d.audit
+	isCalm := r.now() >= r.opened+r.within && !r.causes.has(cause{troubled, "", "", r.now() - rescueAfter, r.now()})
+	if i >= 0 && isCalm { // otherwise the operator would wait for the end of an unanswered halt, and that for the operator
+		r.causes.endDoubts()
+	}
 	if i < 0 || r.now() < r.opened+r.within || r.causes.has(cause{troubled | halted | locked | paused | maintained | unstopped, "", "db", r.now(), r.now()}) {
 		a.alarmed = r.now()
 	}

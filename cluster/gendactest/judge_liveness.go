@@ -103,6 +103,7 @@ func (r *run) judgeOutages() {
 func (j *judge) succeeds(s *stay) {
 	r, was := j.run, j.active[s.name.Unit]
 	j.active[s.name.Unit] = s
+	s.resumes = was != nil && was.lost > 0 && was.member.Name() == s.member.Name()
 	if !r.operations || was == nil || s.unit.Rules == nil || was.member.Name() == s.member.Name() {
 		return
 	}
@@ -120,10 +121,20 @@ func (j *judge) succeeds(s *stay) {
 	if s.unit.Manual {
 		j.blame("manual", "%v follows %v without a command", s, was)
 	}
-	if was.lost > 0 && s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter() &&
+	if s.start.Kind == app.Failover && isOwedDelay(was, s.unit.FailoverDelay) && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter() &&
 		!r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
 		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
 	}
+}
+
+// reportTime is how long a healthy member may take to store that an instance runs.
+const reportTime = 100 * time.Millisecond
+
+// isOwedDelay reports whether failover_delay holds for a stay. By docs/reference/spec.md, a finite one does not if the member has returned
+// from a loss, and dies again before the leader knows that the unit runs.
+func isOwedDelay(was *stay, delay spec.Duration) bool {
+	diesAgain := was.resumes && was.lost-was.ready < reportTime
+	return was.lost > 0 && (!diesAgain || delay >= spec.Never)
 }
 
 // judgeFence finds a fence that hits a member which has been back for long enough for the leader to know.

@@ -8,6 +8,7 @@ const (
 // An overlay recompiles all that lies between the bug and its test, so most bugs have a finder near them.
 var (
 	defaultSite   = finder{dir: simulator, test: "TestOperations", flags: simulatorFlags + "defaults", seeds: 28, stride: 7}
+	secondLoss    = finder{dir: simulator, test: "TestOnlyAnUnreportedStartForfeitsTheDelay", seeds: 1}
 	storeRules    = finder{dir: "actors/entity/internal/dictstore", test: "TestTheDictionaryIsAStore", seeds: 1}
 	randomSplits  = finder{dir: "behaviours/genleader", test: "TestRandomSplits", flags: "-seed SEED", seeds: 20}
 	randomCrashes = finder{dir: "behaviours/genleader", test: "TestRandomCrashes", flags: "-seed SEED", seeds: 20}
@@ -89,6 +90,12 @@ var plantedBugs = []plantedBug{
 		file:  "cluster/planner/epochs.go",
 		right: "return floor + 1",
 		wrong: "return max(floor, t.epochsAbove+1)",
+	},
+	{
+		name: "planner: failover_delay holds for the first loss only", by: secondLoss,
+		file:  "cluster/planner/succeed.go",
+		right: "failure.Count > 1 && unstarted",
+		wrong: "failure.Count > 1",
 	},
 	{
 		name: "calls: one that was sent fails as not done", by: randomSplits,
