@@ -52,7 +52,7 @@ type stay struct {
 	ready        time.Duration // when its Start returned
 	lost         time.Duration // when its process ended while it ran; zero: it did not
 	origin       *stay         // the stay that got the definition by which this one runs
-	resumes      bool          // it follows a stay whose process has ended on the same member
+	resumes      bool          // the unit's former active was lost with an earlier process of this member
 	lapsed       bool          // the lease had run out when the instance was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail

@@ -121,8 +121,8 @@ func (j *judge) succeeds(s *stay) {
 	if s.unit.Manual {
 		j.blame("manual", "%v follows %v without a command", s, was)
 	}
-	if s.start.Kind == app.Failover && isOwedDelay(was, s.unit.FailoverDelay) && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter() &&
-		!r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
+	isEarly := s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter()
+	if isEarly && isOwedDelay(was, s.unit.FailoverDelay) && !r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
 		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
 	}
 }
