@@ -150,8 +150,8 @@ func (r run) compareTree(ctx context.Context) error {
 
 // kill ends the pair's process under load, and checks that another takes over, and only afterwards.
 func (r run) kill(ctx context.Context) error {
-	victim := r.cluster.latest().member
-	if victim == nil {
+	pair := r.cluster.latest().member
+	if pair == nil {
 		return errors.New("there is no pair to kill")
 	}
 	loading, stop := context.WithCancel(ctx)
@@ -163,10 +163,10 @@ func (r run) kill(ctx context.Context) error {
 			r.call(loading, r.clients, patience)
 			return
 		}
-		_, _ = get(loading, victim.RunAddr+"/tree") // the kill fails it
+		_, _ = get(loading, pair.RunAddr+"/tree") // the kill fails it
 	})
 	time.Sleep(time.Second)
-	killed := time.Now()
+	victim, killed := r.cluster.latest().member, time.Now() // an overload may have moved the pair meanwhile
 	err := errors.Join(victim.cmd.Process.Kill(), await(ctx, func() error {
 		if r.cluster.latest().member == victim {
 			return errors.New("the pair has not failed over")
