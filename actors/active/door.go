@@ -192,7 +192,7 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		refuse(me, msg)
 		return
 	}
-	if target.departure.HasFailedToStart.Load() { // the controller hears of that only when the instance's mailbox is empty
+	if target.departure.HasFailedToStart.Load() { // the door may not be shut yet, while the instance empties its mailbox
 		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}

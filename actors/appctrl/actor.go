@@ -183,7 +183,7 @@ func (h *shell) terminate(error) {
 	}
 }
 
-// kill ends the role and the instance. Behind a start wait messages that nobody has seen, and a poison lets them go back to their routers.
+// kill ends the role and the instance. An instance that is starting gets a poison, so that it first sends its mailbox back to the routers.
 func (h *shell) kill(ctx actor.Context) {
 	starter := h.latest.Load()
 	if h.told != Starting || h.role.departure == nil || starter == nil {
