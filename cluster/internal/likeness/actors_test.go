@@ -183,6 +183,7 @@ func (p *puppet) work(c actor.Context, id int) (reply any) {
 	if !isNew {
 		return nil
 	}
+	defer p.notePanic()
 	p.handled++
 	p.pause(fmt.Sprint("message ", id))
 	reply = note("answer of", p.self, "to", id, "as number", p.handled)
@@ -193,11 +194,6 @@ func (p *puppet) work(c actor.Context, id int) (reply any) {
 		case d.verb == takeLong:
 			time.Sleep(7 * time.Second)
 		case d.verb == panics:
-			if p.part == 0 {
-				p.differs(topFails)
-			} else if p.isStopped {
-				p.differs(stopPanics)
-			}
 			panic("as the script says")
 		case passes[d.verb] != nil:
 			passes[d.verb](p, c, to)
@@ -208,6 +204,20 @@ func (p *puppet) work(c actor.Context, id int) (reply any) {
 		p.pause(d.verb)
 	}
 	return reply
+}
+
+// notePanic is deferred by a handler. Not only the script panics: so does a message to a pool that has lost its workers.
+func (p *puppet) notePanic() {
+	reason := recover()
+	switch {
+	case reason == nil:
+		return
+	case p.part == 0:
+		p.differs(topFails)
+	case p.isStopped:
+		p.differs(stopPanics)
+	}
+	panic(reason)
 }
 
 // A book is a puppet that writes one event to its journal for each message.
