@@ -145,17 +145,21 @@ func (g *mailGuard) awaitWork(ordered context.Context, atMost time.Duration) {
 	if !role.left.Load() || leaseEnded(role) {
 		return
 	}
+	began := time.Now()
 	ctx, cancel := context.WithTimeout(ordered, atMost)
 	defer cancel()
 	g.flushCallee(ctx)
+	if role.runningWork() == "" {
+		return
+	}
 	select {
 	case <-role.workEnded():
 	case <-ctx.Done():
 	}
+	if !role.departure.IsPatient { // the default minute has room for the wait
+		role.departure.Overtime.Store(int64(min(time.Since(began), atMost)))
+	}
 	if left := role.runningWork(); left != "" && ordered.Err() == nil {
-		if g.stopsInOrder() && !role.departure.IsPatient { // the default minute has room for the wait
-			role.departure.Overtime.Store(int64(atMost))
-		}
 		role.Logger().Warn("a function of Go outlasts its role, and the actors are stopped anyway: close what blocks it with context.AfterFunc(role, ...)",
 			slog.String("callback", left))
 	}

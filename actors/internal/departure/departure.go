@@ -49,8 +49,8 @@ type Departure struct {
 	HasFailedToStart atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
 	IsPatient bool
-	// Overtime is the time.Duration for which an orderly stop has waited in vain for the functions of Go. The actors get it on top of the
-	// stop timeout, since those functions may have waited for them.
+	// Overtime is the time.Duration for which a stop has waited for the functions of Go. The actors get it on top of the stop timeout,
+	// since they begin to stop only afterwards.
 	Overtime atomic.Int64
 	// DrainTime is the time.Duration from Close to EndDrain, if that comes on top of the stop timeout. The default timeout has room for it.
 	DrainTime atomic.Int64
