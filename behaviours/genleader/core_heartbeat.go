@@ -48,7 +48,7 @@ func (c *core) beginRound() {
 	r.grantor.SetLeased(self, c.lease.Content(c.now))
 
 	unanswered, roundTrip := r.grantor.Pace(m, c.members.voters(), !c.durable || c.store.promised >= c.term)
-	c.voter.Watch.Paced(m.Timing, c.leases, unanswered, roundTrip)
+	c.voter.Watch.Paced(r.grantor.WatchTiming(m, &c.timings, &c.lease, c.awaitsLease(c.id)), c.leases, unanswered, roundTrip)
 	if c.members.isLarge() && r.grantor.WatchStrain(m, c.lease.Holds(c.now)) {
 		c.voter.Watch.AskForPatience(m.Timing)
 	}

@@ -2,6 +2,7 @@ package genleader
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -131,5 +132,31 @@ func TestDelaysAreMeasured(t *testing.T) {
 	b1.take(inspecting{})
 	if d := b1.inspected.Delays; d.RoundTrip.Round(10*ms) != 60*ms || d.Write.Round(10*ms) != 40*ms || d.Stall < 300*ms || d.Stall > 400*ms {
 		t.Errorf("%+v", d)
+	}
+}
+
+func TestLeasesOutlastALeaderThatIsLostAmidAChangeOfTheTiming(t *testing.T) {
+	doubled := Timing{Heartbeat: 200 * time.Millisecond, Election: time.Second, Lease: 2 * time.Second, StartAfter: 2600 * time.Millisecond}
+	for fault, strike := range map[string]func(w *world){
+		"frozen": func(w *world) { w.hosts["a1"].paused = true },
+		"killed": func(w *world) { w.kill("a1") },
+		"deaf":   func(w *world) { w.deafen("a1") },
+	} {
+		for _, timing := range []Timing{doubled, slowTiming} {
+			t.Run(fmt.Sprint(fault, ", ", timing.Lease), func(t *testing.T) {
+				for after := time.Duration(0); after < 100*time.Millisecond; after += 13 * time.Millisecond {
+					w := onDisks(t, uint64(after), 3)
+					w.delay = 10 * time.Millisecond
+					w.run(time.Duration(500+w.random(100)) * time.Millisecond)
+					w.setTiming(timing)
+					w.run(after)
+					strike(w)
+					if w.run(doubled.StartAfter); slices.Contains(w.lapsed(), "b1") || slices.Contains(w.lapsed(), "c1") {
+						t.Errorf("%v after the change: %v have lost their leases", after, w.lapsed())
+					}
+					w.wasSafe(t)
+				}
+			})
+		}
 	}
 }

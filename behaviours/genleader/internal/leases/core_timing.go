@@ -26,6 +26,8 @@ type Timings struct {
 type termTiming struct {
 	wait  time.Duration // the time from the fence until all leases of earlier leaders have ended; zero: not known yet
 	since time.Time     // when this leader last applied a record
+
+	watched room.Timing // the latest result of WatchTiming
 }
 
 // NewTimings returns the account of a member that has applied no record.
@@ -96,8 +98,9 @@ func (t *Timings) LeaseOf(b *wire.Heartbeat) time.Duration {
 }
 
 // Local returns the effective timing on this member's simulated clock.
-func (t *Timings) Local() room.Timing {
-	e := t.Effective()
+func (t *Timings) Local() room.Timing { return t.local(t.Effective()) }
+
+func (t *Timings) local(e room.Timing) room.Timing {
 	return room.Timing{Heartbeat: t.skewed(e.Heartbeat), Election: t.skewed(e.Election), Lease: t.skewed(e.Lease), StartAfter: t.skewed(e.StartAfter)}
 }
 
@@ -122,6 +125,18 @@ func (g *Grantor) NextTiming(now time.Time, t *Timings) *wire.Timing {
 
 // TimingApplied records that this leader grants under its own latest record from now on.
 func (g *Grantor) TimingApplied(now time.Time) { g.timing.since = now }
+
+// WatchTiming returns the timing by which the followers are to give up on this leader. Running leases would not outlast a longer election time.
+// So that counts only when it is logged and the leader's lease has been renewed since, or when that lease has ended. The rounds are
+// hurried while the leader awaits its renewal, so the former election time is long enough for them.
+func (g *Grantor) WatchTiming(m room.Moment, t *Timings, own *Holder, awaitsRenewal bool) room.Timing {
+	watched := &g.timing.watched
+	isRenewed := m.Timing == t.local(t.current()) && !awaitsRenewal
+	if watched.Election == 0 || m.Election <= watched.Election || isRenewed || !own.Holds(m.Now) {
+		*watched = m.Timing
+	}
+	return *watched
+}
 
 // Retimed hurries the renewal of all leases, which may be shorter than a new heartbeat.
 func (g *Grantor) Retimed(now time.Time) {
