@@ -131,8 +131,9 @@ func (g *Grantor) TimingApplied(now time.Time) { g.timing.since = now }
 // hurried while the leader awaits its renewal, so the former election time is long enough for them.
 func (g *Grantor) WatchTiming(m room.Moment, t *Timings, own *Holder, awaitsRenewal bool) room.Timing {
 	watched := &g.timing.watched
+	isLonger := 0 < watched.Election && watched.Election < m.Election
 	isRenewed := m.Timing == t.local(t.current()) && !awaitsRenewal
-	if watched.Election == 0 || m.Election <= watched.Election || isRenewed || !own.Holds(m.Now) {
+	if !isLonger || isRenewed || !own.Holds(m.Now) {
 		*watched = m.Timing
 	}
 	return *watched
