@@ -67,9 +67,12 @@ type readCost struct {
 	Allocations float64 `json:"allocations"`
 }
 
-// readMany finds keys that were written before, one after the other, in one goroutine.
-func readMany(dict *gdict.Dict, keys int) (readCost, error) {
-	entries, _ := dict.ToList("")
+// readMany stores so many keys, and then finds them one after the other, in one goroutine.
+func readMany(ctx context.Context, dict *gdict.Dict, keys int) (readCost, error) {
+	if err := fill(ctx, dict, "read/", keys); err != nil {
+		return readCost{}, err
+	}
+	entries, _ := dict.ToList("read/")
 	if len(entries) < keys {
 		return readCost{}, fmt.Errorf("read: only %d keys are there, not %d", len(entries), keys)
 	}
@@ -90,15 +93,15 @@ func readMany(dict *gdict.Dict, keys int) (readCost, error) {
 	}, nil
 }
 
-// fill stores so many keys of 16 bytes with values of 16.
-func fill(ctx context.Context, dict *gdict.Dict, keys int) error {
+// fill stores so many keys, each of the prefix and 11 digits, with values of 16 bytes.
+func fill(ctx context.Context, dict *gdict.Dict, prefix string, keys int) error {
 	const writers = 256
 	problems := make([]error, writers)
 	var all sync.WaitGroup
 	for w := range writers {
 		all.Go(func() {
 			for i := w; i < keys && problems[w] == nil; i += writers {
-				_, problems[w] = dict.Store(ctx, fmt.Sprintf("fill/%011d", i), []byte("sixteen bytes..."))
+				_, problems[w] = dict.Store(ctx, fmt.Sprintf("%s%011d", prefix, i), []byte("sixteen bytes..."))
 			}
 		})
 	}

@@ -97,13 +97,13 @@ func (m *measured) obey(ctx context.Context, o order) result {
 	case "write":
 		r.Load, err = profiled(o.Profile, func() load { return writeAll(ctx, dict, m.node.Name(), o.Callers, o.Span) })
 	case "read":
-		r.Read, err = readMany(dict, o.Keys)
+		r.Read, err = readMany(ctx, dict, o.Keys)
 	case "probe":
 		m.probe = startProbe(dict, m.node.Name())
 	case "probed":
 		r.Gap = m.probe.stop()
 	case "fill":
-		err = fill(ctx, dict, o.Keys)
+		err = fill(ctx, dict, "fill/", o.Keys)
 	case "count":
 		r.Heap.Entries = countOf(dict)
 	case "heap":
