@@ -3,6 +3,7 @@
 package appctrl_test
 
 import (
+	"errors"
 	"maps"
 	"strings"
 	"testing"
@@ -14,6 +15,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // TestEveryPropsStartsFailsAndStopsAsOne, at the top of an application and below each kind of parent.
@@ -188,5 +191,35 @@ func TestAParentRestartsWhileAWorkerOfItsPoolIsBusy(t *testing.T) {
 		time.Sleep(6 * time.Minute)
 		do("tree/parent", func(actor.Context) { s.see("restarted") })
 		s.saw(t, "restarted")
+	})
+}
+
+func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		var w workers
+		pool := router.NewRoundRobinPool(2, actor.WithProducer(func() actor.Actor {
+			time.Sleep(100 * time.Millisecond)
+			return actor.ReceiveFunc(w.Receive)
+		}))
+		top, err := process.StartWait(t.Context(), s.system.Root, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "pool", Props: pool}}}), "top")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.system.Root.Stop(top)
+		pid := s.system.NewLocalPID("top/pool")
+		s.system.Root.Send(pid, job("panic"))
+		for range 2 { // during the producer of each worker
+			time.Sleep(70 * time.Millisecond)
+			if err := s.system.Root.RequestFuture(pid, 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+				t.Errorf("a future: %v", err)
+			}
+			if _, err := process.Call[any](t.Context(), s.system, pid, 1); !errors.Is(err, process.ErrNoProc) {
+				t.Errorf("a call: %v", err)
+			}
+		}
+		time.Sleep(time.Second)
+		if w.started.Load() != 4 || w.living.Load() != 2 {
+			t.Errorf("%d live, of %d started", w.living.Load(), w.started.Load())
+		}
 	})
 }

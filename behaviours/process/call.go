@@ -135,7 +135,7 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 		count = countCall(proc, req)
 		m.request.tally = count.tally
 	}
-	proc.SendUserMessage(to, &m.envelope)
+	sendTo(p.system, proc, to, &m.envelope)
 	out, err := s.wait(ctx, m, count)
 	p.slots.put(s)
 	if err != nil {

@@ -56,7 +56,7 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 // call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
-	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body, tally: r.counted().tally}, Sender: r.me})
+	sendTo(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body, tally: r.counted().tally}, Sender: r.me})
 	r.arm(within)
 }
 

@@ -84,7 +84,7 @@ var _ actor.Process = (*homeProcess)(nil)
 // SendUserMessage passes a message on, to the dead letters if there is no such actor.
 func (h *homeProcess) SendUserMessage(pid *actor.PID, envelope any) {
 	proc, _ := h.system.ProcessRegistry.GetLocal(pid.GetId())
-	proc.SendUserMessage(pid, envelope)
+	sendTo(h.system, proc, pid, envelope)
 }
 
 // SendSystemMessage passes it on likewise.

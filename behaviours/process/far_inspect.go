@@ -49,7 +49,7 @@ func (r *relay) probe() {
 	r.probes = true
 	touch := &actor.Touch{}
 	r.proc.SendSystemMessage(r.to, &probe{r.from(), touch})
-	r.proc.SendUserMessage(r.to, &actor.MessageEnvelope{Message: touch, Sender: r.me})
+	sendTo(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: touch, Sender: r.me})
 }
 
 // Carried returns the Info in the form that can cross members: a State that is no protobuf message becomes its text.

@@ -137,5 +137,5 @@ func (t *Port) noted(address string, n *wire.Note) {
 		routed.SendRouted(to, envelope, address, n.GetRouted())
 		return
 	}
-	proc.SendUserMessage(to, envelope)
+	sendTo(system, proc, to, envelope)
 }

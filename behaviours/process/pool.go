@@ -155,32 +155,17 @@ func (p *pool) SendUserMessage(pid *actor.PID, envelope any) {
 			p.Stop(pid)
 		}
 	default:
-		defer func() {
-			if recover() != nil { // a router without routees divides by zero
-				p.refuse(pid, envelope)
-			}
-		}()
-		p.proxy.SendUserMessage(pid, envelope)
+		route(p.plane.system, p.proxy, pid, envelope)
 	}
 }
 
 // tooLate passes a message on to the process that has the name by now, because a PID remembers a pool for ever.
 func (p *pool) tooLate(pid *actor.PID, envelope any) {
 	if next, exists := p.plane.system.ProcessRegistry.GetLocal(pid.GetId()); exists && next != actor.Process(p) {
-		next.SendUserMessage(pid, envelope)
+		sendTo(p.plane.system, next, pid, envelope)
 		return
 	}
-	p.refuse(pid, envelope)
-}
-
-func (p *pool) refuse(pid *actor.PID, envelope any) {
-	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
-	case *Request:
-		msg.Refuse(pid)
-	case *actor.Touch, *actor.PoisonPill: // their senders watch for the end
-	default:
-		p.plane.system.DeadLetter.SendUserMessage(pid, envelope)
-	}
+	refuseUnrouted(p.plane.system, pid, envelope)
 }
 
 // touchAtMost is longer than the timeout of any start or check, after which the pool is stopped.

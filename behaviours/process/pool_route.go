@@ -1,0 +1,36 @@
+package process
+
+import (
+	"reflect"
+
+	"github.com/asynkron/protoactor-go/actor"
+)
+
+// sendTo gives a message to a process that was found by its name. That may be a router which is still being spawned, and has no pool yet.
+func sendTo(system *actor.ActorSystem, proc actor.Process, pid *actor.PID, envelope any) {
+	if _, isActor := proc.(*actor.ActorProcess); !isActor && reflect.TypeOf(proc).String() == "*router.process" {
+		route(system, proc, pid, envelope)
+		return
+	}
+	proc.SendUserMessage(pid, envelope)
+}
+
+// route gives a message to a router of protoactor. A router without routees panics in the sender, so the message is then refused.
+func route(system *actor.ActorSystem, router actor.Process, pid *actor.PID, envelope any) {
+	defer func() {
+		if recover() != nil {
+			refuseUnrouted(system, pid, envelope)
+		}
+	}()
+	router.SendUserMessage(pid, envelope)
+}
+
+func refuseUnrouted(system *actor.ActorSystem, pid *actor.PID, envelope any) {
+	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
+	case *Request:
+		msg.Refuse(pid)
+	case *actor.Touch, *actor.PoisonPill: // their senders watch for the end
+	default:
+		system.DeadLetter.SendUserMessage(pid, envelope)
+	}
+}
