@@ -172,8 +172,8 @@ func (a *treeActor) giveWay() (sched.Handler, time.Time) {
 // A probedMailbox is any mailbox of an actor of a tree.
 type probedMailbox struct {
 	actor.Mailbox
-	isDefault bool // the user has chosen no mailbox
-	invoker   invoker
+	tree    *tree
+	invoker invoker // set during the spawn, so senders must not read it
 }
 
 var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
@@ -182,7 +182,8 @@ var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
 func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispatcher) {
 	if c, is := to.(hostContext); is {
 		a := treeActorOf(c)
-		a.mailbox, a.isPlain = m.Mailbox, m.isDefault && reflect.TypeOf(d) == defaultDispatcher
+		primed, isPrimed := m.Mailbox.(process.PrimedMailbox)
+		a.mailbox, a.isPlain = m.Mailbox, isPrimed && primed.IsDefault() && reflect.TypeOf(d) == defaultDispatcher
 		m.invoker = invoker{c, a}
 		to = &m.invoker
 	}
@@ -192,19 +193,13 @@ func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispat
 // PostUserMessage implements actor.Mailbox.
 func (m *probedMailbox) PostUserMessage(msg any) {
 	m.Mailbox.PostUserMessage(msg)
-	m.notePost()
+	m.tree.notePost()
 }
 
 // PostSystemMessage implements actor.Mailbox. The start or the end of an actor may be a step of a job too.
 func (m *probedMailbox) PostSystemMessage(msg any) {
 	m.Mailbox.PostSystemMessage(msg)
-	m.notePost()
-}
-
-func (m *probedMailbox) notePost() {
-	if a := m.invoker.actor; a != nil {
-		a.guard.tree.notePost()
-	}
+	m.tree.notePost()
 }
 
 // An invoker takes an actor's messages from its mailbox. It is a context too, because the mailbox of package process asks for one.

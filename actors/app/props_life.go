@@ -24,11 +24,9 @@ type spawning struct {
 // inherit is the option that makes actors, and all that they spawn, part of the tree.
 func (s *spawning) inherit(props *actor.Props) {
 	s.under = s.guard.entry.Load()
-	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow))
+	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), process.WithPrimedMailbox())
 	hostfields.PrependMiddleware(props, treeMiddleware)
-	hostfields.WrapMailbox(props, func(m actor.Mailbox, isDefault bool) actor.Mailbox {
-		return &probedMailbox{Mailbox: m, isDefault: isDefault}
-	})
+	hostfields.WrapMailbox(props, func(m actor.Mailbox) actor.Mailbox { return &probedMailbox{Mailbox: m, tree: s.guard.tree} })
 }
 
 func (s *spawning) add(c actor.Context) {

@@ -19,6 +19,7 @@ import (
 func (u *unit) entityProps(props *actor.Props) *actor.Props {
 	return props.Clone(
 		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(u.decorate),
+		process.WithPrimedMailbox(),
 	)
 }
 

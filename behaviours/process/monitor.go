@@ -57,7 +57,7 @@ func SpawnMonitor(ctx actor.Context, props *actor.Props, name string) (*actor.PI
 			pt, isNew = p.add(w, child.Self())
 		}
 	})
-	pid, err := ctx.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic), name)
+	pid, err := ctx.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic, hostapi.PrimeMailbox), name)
 	switch {
 	case err != nil:
 		Demonitor(ctx, w.ref)

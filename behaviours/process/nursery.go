@@ -21,13 +21,17 @@ type Nursery struct {
 // NewNursery prepares props for many spawns.
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
-	n.props = props.Clone(actor.WithOnInit(n.receive), hostapi.DeferProducerPanic)
+	n.props = props.Clone(actor.WithOnInit(n.receive), hostapi.DeferProducerPanic, hostapi.PrimeMailbox)
 	return n
 }
 
 // WithDeferredProducerPanic is for spawn middleware. In Props that have a spawn function, it turns a panic of the producer into one of the
 // actor at its start. Without it, the spawn of a router's pool whose producer panics never returns.
 func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
+
+// WithPrimedMailbox lets a plain actor take messages while it is being spawned; they follow *actor.Started. Without it, their sender panics.
+// It comes after the option that chooses the mailbox. StartWait, SpawnMonitor and a Nursery add it themselves.
+func WithPrimedMailbox() actor.PropsOption { return hostapi.PrimeMailbox }
 
 // WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. An actor of Proto.Actor's
 // persistence then panics if its journal depends on that name, also among the named descendants. It first calls refused, which may be nil.

@@ -38,7 +38,7 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 			a.lifeOf().begun = func() { Respond(m.request.From, nil, nil) }
 		}
 	})
-	pid, err := parent.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic), name)
+	pid, err := parent.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic, hostapi.PrimeMailbox), name)
 	if err != nil {
 		_, _ = s.giveUp(m.request.From.seq, err)
 		return nil, fmt.Errorf("process: start of %q: %w", name, err)

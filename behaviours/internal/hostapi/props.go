@@ -10,6 +10,7 @@ import (
 var (
 	spawnerOf    = field[actor.SpawnFunc]("spawner")
 	producerOf   = field[actor.ProducerWithActorSystem]("producer")
+	mailboxOf    = field[actor.MailboxProducer]("mailboxProducer")
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 )
 

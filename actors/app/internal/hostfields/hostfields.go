@@ -30,14 +30,11 @@ func PrependMiddleware(props *actor.Props, first actor.ReceiverMiddleware) {
 	props.Configure(actor.WithReceiverMiddleware(all...))
 }
 
-// WrapMailbox passes each mailbox that the Props make through wrap.
-func WrapMailbox(props *actor.Props, wrap func(m actor.Mailbox, isDefault bool) actor.Mailbox) {
+// WrapMailbox passes each mailbox that the Props make through wrap. The Props must have a producer of mailboxes.
+func WrapMailbox(props *actor.Props, wrap func(actor.Mailbox) actor.Mailbox) {
 	own := field[actor.MailboxProducer](props, "mailboxProducer")
-	produce, isDefault := *own, *own == nil
-	if isDefault {
-		produce = actor.Unbounded()
-	}
-	*own = func() actor.Mailbox { return wrap(produce(), isDefault) }
+	produce := *own
+	*own = func() actor.Mailbox { return wrap(produce()) }
 }
 
 // Pin makes this very PID value lead to a process for ever. Other PIDs of that name still go through the registry.
