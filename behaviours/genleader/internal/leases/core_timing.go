@@ -126,9 +126,9 @@ func (g *Grantor) NextTiming(now time.Time, t *Timings) *wire.Timing {
 // TimingApplied records that this leader grants under its own latest record from now on.
 func (g *Grantor) TimingApplied(now time.Time) { g.timing.since = now }
 
-// WatchTiming returns the timing by which the followers are to give up on this leader. Running leases would not outlast a longer election time.
-// So that counts only when it is logged and the leader's lease has been renewed since, or when that lease has ended. The rounds are
-// hurried while the leader awaits its renewal, so the former election time is long enough for them.
+// WatchTiming returns the timing by which followers give up on this leader. Leases of the former length would end before a longer election time
+// has passed. So the former timing stays until the new one is logged and the leader has renewed its lease, or until that lease has ended.
+// Rounds are hurried meanwhile. If strain stretches HurriedPause beyond the former timeout, the change costs an election.
 func (g *Grantor) WatchTiming(m room.Moment, t *Timings, own *Holder, awaitsRenewal bool) room.Timing {
 	watched := &g.timing.watched
 	isLonger := 0 < watched.Election && watched.Election < m.Election
