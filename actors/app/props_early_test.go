@@ -1,8 +1,10 @@
 package app_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -88,4 +90,53 @@ func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A sender waits at a full queue by spinning, which would hold up virtual time. So the test looks whether the queue is emptied.
+func TestAPanicLeavesNoBoundedQueueFull(t *testing.T) {
+	for way, spawn := range spawnWays() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			mailboxes := make(chan actor.Mailbox, 10)
+			var self atomic.Pointer[actor.PID]
+			stop, err := spawn(t, system, actor.PropsFromFunc(func(c actor.Context) {
+				self.CompareAndSwap(nil, c.Self())
+				if msg, is := c.Message().(string); is {
+					for i := range 4 {
+						c.Send(c.Self(), i)
+					}
+					panic(msg)
+				}
+			}, actor.WithMailbox(func() actor.Mailbox {
+				m := actor.Bounded(8)()
+				mailboxes <- m
+				return m
+			})))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer stop()
+			actorstest.Sleep(time.Second)
+			system.Root.Send(self.Load(), "a bad message")
+			actorstest.Sleep(time.Second)
+			if n := (<-mailboxes).UserMessageCount(); n != 0 {
+				t.Errorf("%s: %d messages stay in the queue", way, n)
+			}
+		})
+	}
+}
+
+func TestASpawnThatFailsLeavesItsMailboxAlone(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		kept := actor.Unbounded()()
+		props := actor.PropsFromFunc(func(actor.Context) {}, actor.WithMailbox(func() actor.Mailbox { return kept }))
+		pid, _ := process.StartWait(t.Context(), system.Root, props, "top")
+		defer system.Root.Stop(pid)
+		actorstest.Sleep(time.Second)
+		if _, err := process.StartWait(t.Context(), system.Root, props, "top"); !errors.Is(err, actor.ErrNameExists) {
+			t.Errorf("the second spawn: %v", err)
+		}
+		if err := process.Touch(t.Context(), system, pid); err != nil {
+			t.Error(err)
+		}
+	})
 }

@@ -2,6 +2,7 @@ package hostapi
 
 import (
 	"reflect"
+	"sync"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -22,40 +23,61 @@ func PrimeMailbox(props *actor.Props) {
 		if reflect.TypeOf(made) != hostMailbox {
 			return made
 		}
-		m := &PrimedMailbox{Mailbox: made, isDefault: isDefault}
-		made.RegisterHandlers(nil, &m.first)
-		made.PostSystemMessage(&actor.Started{})
-		return m
+		return &PrimedMailbox{Mailbox: made, isDefault: isDefault}
 	}
 }
 
-// A PrimedMailbox has Started in its queue before anybody can reach it. The mailbox then counts as running, so senders only add to its queue,
-// with that queue's own order and bound. The first run begins when the spawn posts its Started.
+// A PrimedMailbox queues Started before any other message, and holds the run that Started asks for. The mailbox then counts as running, so
+// senders only add to its queue, with that queue's own order and bound. The run begins when the spawn posts its own Started.
+//
+// Without an early message, nothing is queued before RegisterHandlers. So a mailbox's middleware sees nothing of a spawn that fails.
 type PrimedMailbox struct {
 	actor.Mailbox
 	first      heldRun
 	dispatcher actor.Dispatcher
+	primed     sync.Once
+	hasBegun   bool // the spawn has posted its Started
 	isDefault  bool
 }
 
 // IsDefault reports whether the Props have chosen no mailbox.
 func (m *PrimedMailbox) IsDefault() bool { return m.isDefault }
 
+func (m *PrimedMailbox) prime(invoker actor.MessageInvoker) {
+	m.primed.Do(func() {
+		m.Mailbox.RegisterHandlers(invoker, &m.first)
+		m.Mailbox.PostSystemMessage(&actor.Started{})
+	})
+}
+
 // RegisterHandlers implements actor.Mailbox.
 func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.Dispatcher) {
+	if !m.isDefault {
+		invoker = withDrain(invoker, m.Mailbox)
+	}
+	m.prime(invoker)
 	m.dispatcher = dispatcher
 	m.Mailbox.RegisterHandlers(invoker, dispatcher)
 }
 
+// PostUserMessage implements actor.Mailbox.
+func (m *PrimedMailbox) PostUserMessage(msg any) {
+	m.prime(nil)
+	m.Mailbox.PostUserMessage(msg)
+}
+
 // PostSystemMessage implements actor.Mailbox.
 func (m *PrimedMailbox) PostSystemMessage(msg any) {
-	if _, starts := msg.(*actor.Started); !starts || m.first.run == nil {
+	m.prime(nil)
+	if _, starts := msg.(*actor.Started); !starts || m.hasBegun {
 		m.Mailbox.PostSystemMessage(msg)
 		return
 	}
 	run := m.first.run
-	m.first.run = nil
-	m.dispatcher.Schedule(run)
+	m.first.run, m.hasBegun = nil, true
+	if run != nil { // a mailbox that its producer uses again may still be running
+		m.dispatcher.Schedule(run)
+	}
 }
 
 // A heldRun is a dispatcher that keeps a mailbox's run for later.
@@ -66,3 +88,31 @@ func (h *heldRun) Schedule(run func()) { h.run = run }
 
 // Throughput implements actor.Dispatcher. A mailbox asks for it only while it runs, and has the real dispatcher by then.
 func (*heldRun) Throughput() int { return 0 }
+
+// A drainer resumes the mailbox of an actor that has ended, which then drops its messages. A panic leaves the mailbox suspended, so a sender
+// would wait for ever at a bounded queue that is full.
+type drainer struct {
+	actor.MessageInvoker
+	mailbox  actor.Mailbox
+	registry *actor.ProcessRegistryValue
+	id       string
+	proc     actor.Process
+}
+
+func withDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.MessageInvoker {
+	c, isContext := invoker.(actor.Context)
+	if !isContext {
+		return invoker
+	}
+	d := &drainer{MessageInvoker: invoker, mailbox: mailbox, registry: c.ActorSystem().ProcessRegistry, id: c.Self().GetId()}
+	d.proc, _ = d.registry.GetLocal(d.id)
+	return d
+}
+
+// InvokeSystemMessage implements actor.MessageInvoker.
+func (d *drainer) InvokeSystemMessage(msg any) {
+	d.MessageInvoker.InvokeSystemMessage(msg)
+	if holder, _ := d.registry.GetLocal(d.id); holder != d.proc && d.mailbox.UserMessageCount() > 0 {
+		d.mailbox.PostSystemMessage(&actor.ResumeMailbox{})
+	}
+}
