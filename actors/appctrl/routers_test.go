@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -208,6 +209,13 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		defer s.system.Root.Stop(top)
 		pid := s.system.NewLocalPID("top/pool")
 		s.system.Root.Send(pid, job("panic"))
+		time.Sleep(time.Millisecond)
+		s.system.Root.Poison(pid) // meant for the former pool
+		ended := make(chan struct{})
+		go func() {
+			_, _ = process.AwaitEnd(t.Context(), s.system, pid, nil)
+			close(ended)
+		}()
 		for range 2 { // during the producer of each worker
 			time.Sleep(70 * time.Millisecond)
 			if err := s.system.Root.RequestFuture(pid, 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
@@ -221,5 +229,41 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		if w.started.Load() != 4 || w.living.Load() != 2 {
 			t.Errorf("%d live, of %d started", w.living.Load(), w.started.Load())
 		}
+		s.system.Root.Send(pid, job("panic"))
+		select {
+		case <-ended:
+		case <-time.After(time.Second):
+			t.Error("a monitor from before the first worker has not fired")
+		}
+		time.Sleep(time.Second)
 	})
+}
+
+func TestAKeptPIDOfAPoolReachesTheNextTree(t *testing.T) {
+	for place, parent := range parents {
+		on(t, &play{}, func(t *testing.T, s *stage) {
+			var kept atomic.Pointer[actor.PID]
+			pool := router.NewRoundRobinPool(2, actor.WithFunc(func(c actor.Context) {
+				kept.CompareAndSwap(nil, s.system.NewLocalPID(strings.TrimSuffix(c.Parent().GetId(), "/router")))
+				if n, is := c.Message().(int); is {
+					c.Respond(n)
+				}
+			}))
+			ask := func() error { return s.system.Root.RequestFuture(kept.Load(), 1, time.Second).Wait() }
+			for life := range 3 {
+				_, stop, err := s.startTree(parent(pool), app.Start{}, 0)
+				if err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Second)
+				if err := ask(); err != nil {
+					t.Errorf("%s, in tree %d: %v", place, life, err)
+				}
+				_, _ = stop()
+				if err := ask(); !errors.Is(err, actor.ErrDeadLetter) {
+					t.Errorf("%s, after tree %d: %v", place, life, err)
+				}
+			}
+		})
+	}
 }

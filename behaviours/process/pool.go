@@ -55,9 +55,10 @@ func poolAt(system *actor.ActorSystem, id string) *pool {
 	}
 	p := &pool{plane: planeOf(system), proxy: proxy, head: head, headPID: headPID, workers: map[*actor.PID]chan struct{}{}}
 	p.running, p.cancel = context.WithCancelCause(context.Background())
+	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
+	head.SendSystemMessage(headPID, &actor.Watch{Watcher: system.NewLocalPID(id)})
 	registry.LocalPIDs.GetBucket(id).Set(id, p)
 	registry.LocalPIDs.GetBucket(headPID.GetId()).Set(headPID.GetId(), &headTap{Process: head, pool: p})
-	head.SendSystemMessage(headPID, &actor.Watch{Watcher: system.NewLocalPID(id)})
 	return p
 }
 
@@ -115,6 +116,7 @@ func (p *pool) stopWith(reason error) {
 func (p *pool) finish() {
 	p.plane.system.ProcessRegistry.Remove(p.pid)
 	p.plane.fire(p, p.reason())
+	p.plane.fire(p.proxy, p.reason()) // monitors from before the first worker
 	p.mu.Lock()
 	watchers := p.watchers
 	p.watchers = nil
@@ -161,7 +163,10 @@ func (p *pool) SendUserMessage(pid *actor.PID, envelope any) {
 
 // tooLate passes a message on to the process that has the name by now, because a PID remembers a pool for ever.
 func (p *pool) tooLate(pid *actor.PID, envelope any) {
-	if next, exists := p.plane.system.ProcessRegistry.GetLocal(pid.GetId()); exists && next != actor.Process(p) {
+	next, exists := p.plane.system.ProcessRegistry.GetLocal(pid.GetId())
+	_, isPill := actor.UnwrapEnvelopeMessage(envelope).(*actor.PoisonPill)
+	bypassesPool := isPill && isRouter(next) // the router would free its name later, when another pool may have it
+	if exists && next != actor.Process(p) && !bypassesPool {
 		sendTo(p.plane.system, next, pid, envelope)
 		return
 	}

@@ -8,11 +8,17 @@ import (
 
 // sendTo gives a message to a process that was found by its name. That may be a router which is still being spawned, and has no pool yet.
 func sendTo(system *actor.ActorSystem, proc actor.Process, pid *actor.PID, envelope any) {
-	if _, isActor := proc.(*actor.ActorProcess); !isActor && reflect.TypeOf(proc).String() == "*router.process" {
+	if isRouter(proc) {
 		route(system, proc, pid, envelope)
 		return
 	}
 	proc.SendUserMessage(pid, envelope)
+}
+
+// isRouter reports whether a process is the proxy of a router, with no pool in front of it.
+func isRouter(proc actor.Process) bool {
+	_, isActor := proc.(*actor.ActorProcess) // the usual case needs no reflection
+	return !isActor && reflect.TypeOf(proc).String() == "*router.process"
 }
 
 // route gives a message to a router of protoactor. A router without routees panics in the sender, so the message is then refused.
