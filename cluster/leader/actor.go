@@ -99,7 +99,7 @@ func (h *shell) look(what any) event {
 		h.Records.CatchUp()
 	}
 	ev := lookAt(now, view, h.feed.Take())
-	ev.what = what
+	ev.what, ev.listedAfter = what, h.View().Members
 	ev.facts.ClockOffset = clustertime.Of(h.system).At(now).Sub(now)
 	return ev
 }

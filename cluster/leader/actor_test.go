@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -189,6 +190,31 @@ func TestALeaderThatIsHeldUpInItsLookActivatesNobody(t *testing.T) {
 		defer c.mu.Unlock()
 		if !c.active[held{"a1", "pair/switch"}].Active() || c.active[held{"b1", "pair/switch"}] != nil {
 			t.Errorf("a1 acts: %v; happened:\n  %s", c.active[held{"a1", "pair/switch"}].Active(), strings.Join(c.lines, "\n  "))
+		}
+	})
+}
+
+// The leader reads its view before the dictionary. A process writes its record once, so an erased one would be missing for good.
+func TestAProcessThatJoinsDuringALookKeepsItsRecord(t *testing.T) {
+	inCluster(t, pairGroup, func(c *cluster) {
+		leader := c.leader()
+		c.members["c1"].stop()
+		c.pass(3 * time.Second)
+		var heldUp atomic.Bool
+		c.mu.Lock()
+		delete(c.members, "c1")
+		c.stall = func(m *testMember) {
+			if m == leader && !heldUp.Swap(true) {
+				time.Sleep(3 * time.Second)
+			}
+		}
+		c.mu.Unlock()
+		leader.system.Root.Send(leader.leader.Load(), Look{})
+		c.start("c1", 9)
+		c.pass(10 * time.Second)
+		records := leader.records.View().Members
+		if _, has := records[c.members["c1"].self]; !has || len(records) != 3 {
+			t.Errorf("the records are %v", records)
 		}
 	})
 }

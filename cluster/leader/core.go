@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/planner"
@@ -37,6 +38,8 @@ type leader struct {
 	left      map[model.Member]bool // in order, as an earlier leader has published
 	leaving   map[model.Member]bool // processes that have announced a graceful stop
 	house     bool                  // there may be something to do besides orders
+
+	listedAfter []genleader.MemberStatus // see event
 
 	queue   queue
 	pace    pace
@@ -93,7 +96,7 @@ func step(l *leader, ev event) (*leader, []effect) {
 		l.term, l.house = ev.term, true
 		l.roll = rollCall{until: ev.now.Add(l.spec.Spec.Timing.Election.Std()), answered: map[model.Member]bool{}}
 	}
-	l.self = ev.leader
+	l.self, l.listedAfter = ev.leader, ev.listedAfter
 	if what, is := ev.what.(fenced); is {
 		l.fenced(what)
 	}

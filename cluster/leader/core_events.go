@@ -19,6 +19,10 @@ type event struct {
 	facts   planner.Facts
 	changes store.Changes // since the event before
 	what    any           // written, woken, fenced, or nil
+
+	// listedAfter are the members of a view that was read after the changes. The facts are older than the changes, so they lack a process that has
+	// joined and written in between.
+	listedAfter []genleader.MemberStatus
 }
 
 type (

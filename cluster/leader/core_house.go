@@ -32,6 +32,9 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 	for _, member := range l.facts.Members {
 		listed[member.Member] = true
 	}
+	for _, member := range l.listedAfter {
+		listed[model.Member(member.Member)] = true
+	}
 	b.records = append(b.records, l.forgetWishes()...)
 	most := l.pace.forgottenPerWrite(len(l.facts.Members), len(l.orders))
 	for _, member := range slices.SortedFunc(maps.Keys(l.heard), model.Member.Compare) {
