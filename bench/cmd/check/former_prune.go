@@ -104,8 +104,17 @@ func removeDeclaration(file string, line int) (found bool, err error) {
 		if first <= line && line <= last {
 			lines := strings.Split(string(text), "\n")
 			clear(lines[first-1 : last])
-			return true, os.WriteFile(file, []byte(strings.Join(lines, "\n")), 0o600)
+			return true, replaceFile(file, strings.Join(lines, "\n"))
 		}
 	}
 	return false, nil
+}
+
+// replaceFile never shows half a file. The build of another package may be reading it: the go tool parses the tests of all imports.
+func replaceFile(file, text string) error {
+	temporary := filepath.Join(filepath.Dir(file), ".pruned")
+	if err := os.WriteFile(temporary, []byte(text), 0o600); err != nil {
+		return err
+	}
+	return os.Rename(temporary, file)
 }
