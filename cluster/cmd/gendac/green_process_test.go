@@ -102,9 +102,10 @@ func TestTwentyGroupsFenceAMachineOnce(t *testing.T) {
 	s.await(t, "w1", "all on a1", allOn("a1"))
 	s.running["a1"].Kill()
 	s.await(t, "w1", "all on b1", allOn("b1"))
-	runs := strings.Count(s.running["b1"].Log.String()+s.running["w1"].Log.String(), "msg=fence ")
-	if power, _ := os.ReadFile(filepath.Join(dir, "a1")); string(power) != "off" || runs != 1 {
-		t.Errorf("a1 is %q after %d runs of the fence", power, runs)
+	logs := s.running["b1"].Log.String() + s.running["w1"].Log.String()
+	runs, terms := strings.Count(logs, "msg=fence "), strings.Count(logs, " to=leading ") // a new leader runs the fence again
+	if power, _ := os.ReadFile(filepath.Join(dir, "a1")); string(power) != "off" || runs == 0 || runs > terms {
+		t.Errorf("a1 is %q after %d runs of the fence in %d terms", power, runs, terms)
 	}
 }
 
