@@ -47,6 +47,35 @@ func spawnWays() map[string]spawnWay {
 	}
 }
 
+func wrapped() actor.Mailbox { return struct{ actor.Mailbox }{actor.Unbounded()()} }
+
+// A channelMailbox has one queue for all messages, and a goroutine in place of the dispatcher.
+type channelMailbox chan func(actor.MessageInvoker)
+
+func (m channelMailbox) PostUserMessage(msg any) {
+	m <- func(to actor.MessageInvoker) { to.InvokeUserMessage(msg) }
+}
+
+func (m channelMailbox) PostSystemMessage(msg any) {
+	m <- func(to actor.MessageInvoker) { to.InvokeSystemMessage(msg) }
+}
+
+func (m channelMailbox) RegisterHandlers(to actor.MessageInvoker, _ actor.Dispatcher) {
+	go func() {
+		for {
+			select {
+			case invoke := <-m:
+				invoke(to)
+			case <-time.After(time.Minute):
+				return
+			}
+		}
+	}()
+}
+
+func (channelMailbox) Start()                  {}
+func (m channelMailbox) UserMessageCount() int { return len(m) }
+
 // Proto.Actor calls OnInit when the actor has its name, and its mailbox has no dispatcher yet.
 func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 	for way, spawn := range spawnWays() {
@@ -56,7 +85,12 @@ func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 			"priority":     actor.WithMailbox(actor.UnboundedPriority()),
 			"bounded":      actor.WithMailbox(actor.Bounded(8)),
 			"synchronized": actor.WithDispatcher(actor.NewSynchronizedDispatcher(10)),
-			"the user's":   process.WithMailbox(func() actor.Mailbox { return struct{ actor.Mailbox }{actor.Unbounded()()} }),
+			"the user's":   process.WithMailbox(wrapped),
+			"wrapped":      actor.WithMailbox(wrapped),
+			"a channel":    actor.WithMailbox(func() actor.Mailbox { return make(channelMailbox, 100) }),
+			"the user's, synchronized": func(p *actor.Props) {
+				p.Configure(process.WithMailbox(wrapped), actor.WithDispatcher(actor.NewSynchronizedDispatcher(10)))
+			},
 		} {
 			t.Run(way+", "+kind, func(t *testing.T) {
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -68,6 +102,7 @@ func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 						}()
 						time.Sleep(time.Millisecond)
 					})
+					defer actorstest.Sleep(2 * time.Minute) // until a channelMailbox has ended
 					var got []string
 					stop, err := spawn(t, system, actor.PropsFromFunc(func(c actor.Context) {
 						switch msg := c.Message().(type) {
@@ -94,6 +129,18 @@ func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 
 // A sender waits at a full queue by spinning, which would hold up virtual time. So the test looks whether the queue is emptied.
 func TestAPanicLeavesNoBoundedQueueFull(t *testing.T) {
+	for name, with := range map[string]func(actor.MailboxProducer) actor.PropsOption{
+		"actor":   actor.WithMailbox,
+		"process": process.WithMailbox,
+		"wrapped": func(produce actor.MailboxProducer) actor.PropsOption {
+			return actor.WithMailbox(func() actor.Mailbox { return struct{ actor.Mailbox }{produce()} })
+		},
+	} {
+		t.Run(name, func(t *testing.T) { panicWithABacklog(t, with) })
+	}
+}
+
+func panicWithABacklog(t *testing.T, withMailbox func(actor.MailboxProducer) actor.PropsOption) {
 	for way, spawn := range spawnWays() {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			mailboxes := make(chan actor.Mailbox, 10)
@@ -106,7 +153,7 @@ func TestAPanicLeavesNoBoundedQueueFull(t *testing.T) {
 					}
 					panic(msg)
 				}
-			}, actor.WithMailbox(func() actor.Mailbox {
+			}, withMailbox(func() actor.Mailbox {
 				m := actor.Bounded(8)()
 				mailboxes <- m
 				return m

@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // WithMailbox chooses the queue of an actor made with Props. Do not use actor.WithMailbox: the actor would lose
 // Machine.Stop and Machine.Ready, and would not answer calls that are queued when it ends. By default an actor has this
 // package's unbounded queue, which supports neither protoactor's mailbox middleware nor its MessageBatch.
 func WithMailbox(producer actor.MailboxProducer) actor.PropsOption {
-	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: &gate{Mailbox: producer()}} })
+	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: hostapi.Prime(producer())} })
 }
 
 func withOwnMailbox() actor.PropsOption {
@@ -21,7 +23,8 @@ func withOwnMailbox() actor.PropsOption {
 // mailbox stands between the queue and protoactor's actor context, because protoactor silently drops messages that are
 // queued when an actor stops.
 type mailbox struct {
-	foreign    *gate // a queue that is not ours, or nil
+	hostapi.Primed
+	foreign    actor.Mailbox // a queue that is not ours, or nil
 	dispatcher actor.Dispatcher
 	lanes      // unless foreign
 	actor.MessageInvoker
@@ -77,6 +80,7 @@ func (m *mailbox) RegisterHandlers(invoker actor.MessageInvoker, d actor.Dispatc
 	m.MessageInvoker, m.dispatcher = invoker, d
 	m.ctx, _ = invoker.(actor.Context)
 	if m.foreign != nil {
+		m.MessageInvoker = hostapi.WithDrain(invoker, m.foreign)
 		m.foreign.RegisterHandlers(m, d)
 	}
 }

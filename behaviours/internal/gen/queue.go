@@ -14,11 +14,8 @@ func Bounded(behaviour string, limit int) actor.PropsOption {
 	limit = max(limit, 1)
 	full := fmt.Errorf("%s: %d calls and casts wait already: %w", behaviour, limit, process.ErrOverload)
 	return actor.WithSpawnFunc(func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-		b := &bounded{Mailbox: actor.Unbounded()(), system: system, limit: int64(limit), full: full}
-		own := props.Clone(
-			process.WithMailbox(func() actor.Mailbox { return b }),
-			actor.WithOnInit(func(ctx actor.Context) { b.self = ctx.Self() }),
-		)
+		b := &bounded{Mailbox: actor.Unbounded()(), system: system, self: system.NewLocalPID(id), limit: int64(limit), full: full}
+		own := props.Clone(process.WithMailbox(func() actor.Mailbox { return b }))
 		return actor.DefaultSpawner(system, id, own, parent)
 	})
 }

@@ -7,24 +7,36 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
+var unbounded = actor.Unbounded()
+
 // hostMailbox is the type of all mailboxes of package actor, whatever their queue.
-var hostMailbox = reflect.TypeOf(actor.Unbounded()())
+var hostMailbox = reflect.TypeOf(unbounded())
 
 // PrimeMailbox is an option that lets an actor take messages while it is being spawned. Proto.Actor registers the name before it connects the
-// mailbox, and a message that comes in between makes its sender panic. Mailboxes of other types than Proto.Actor's stay as they are.
+// mailbox, and a message that comes in between makes its sender panic.
 func PrimeMailbox(props *actor.Props) {
 	producer := mailboxOf(props)
-	produce, isDefault := *producer, *producer == nil
-	if isDefault {
-		produce = actor.Unbounded()
+	if produce := *producer; produce != nil {
+		*producer = func() actor.Mailbox { return Prime(produce()) }
+		return
 	}
-	*producer = func() actor.Mailbox {
-		made := produce()
-		if reflect.TypeOf(made) != hostMailbox {
-			return made
-		}
-		return &PrimedMailbox{Mailbox: made, isDefault: isDefault}
+	*producer = func() actor.Mailbox { return &PrimedMailbox{Mailbox: unbounded(), isDefault: true} }
+}
+
+// Primed is embedded in a mailbox that can take messages before it has its handlers.
+type Primed struct{}
+
+func (Primed) takesEarlyMessages() {}
+
+// Prime returns a mailbox that can take messages before it has its handlers.
+func Prime(mailbox actor.Mailbox) actor.Mailbox {
+	if _, isPrimed := mailbox.(interface{ takesEarlyMessages() }); isPrimed {
+		return mailbox
 	}
+	if reflect.TypeOf(mailbox) == hostMailbox {
+		return &PrimedMailbox{Mailbox: mailbox}
+	}
+	return &customMailbox{Mailbox: mailbox}
 }
 
 // A PrimedMailbox queues Started before any other message, and holds the run that Started asks for. The mailbox then counts as running, so
@@ -32,6 +44,7 @@ func PrimeMailbox(props *actor.Props) {
 //
 // Without an early message, nothing is queued before RegisterHandlers. So a mailbox's middleware sees nothing of a spawn that fails.
 type PrimedMailbox struct {
+	Primed
 	actor.Mailbox
 	first      heldRun
 	dispatcher actor.Dispatcher
@@ -53,7 +66,7 @@ func (m *PrimedMailbox) prime(invoker actor.MessageInvoker) {
 // RegisterHandlers implements actor.Mailbox.
 func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.Dispatcher) {
 	if !m.isDefault {
-		invoker = withDrain(invoker, m.Mailbox)
+		invoker = WithDrain(invoker, m.Mailbox)
 	}
 	m.prime(invoker)
 	m.dispatcher = dispatcher
@@ -99,7 +112,8 @@ type drainer struct {
 	proc     actor.Process
 }
 
-func withDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.MessageInvoker {
+// WithDrain returns an invoker that empties the mailbox when the actor has ended. That needs an invoker which is the actor's context.
+func WithDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.MessageInvoker {
 	c, isContext := invoker.(actor.Context)
 	if !isContext {
 		return invoker
