@@ -24,7 +24,7 @@ type spawning struct {
 // inherit is the option that makes actors, and all that they spawn, part of the tree.
 func (s *spawning) inherit(props *actor.Props) {
 	s.under = s.guard.entry.Load()
-	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), process.WithPrimedMailbox())
+	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), process.WithPrimedMailbox(), process.WithTiedRouter())
 	hostfields.PrependMiddleware(props, treeMiddleware)
 	hostfields.WrapMailbox(props, func(m actor.Mailbox) actor.Mailbox { return &probedMailbox{Mailbox: m, tree: s.guard.tree} })
 }
@@ -112,7 +112,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 			g.keepForm(form)
 			return pid, nil
 		}
-		if tieRouter(system, pid) && s.panicked != nil {
+		if !s.isSingle(pid) && g.addRouter(pid) && s.panicked != nil {
 			system.Root.Stop(pid)
 			panic(s.panicked) // in the parent, as for a single child
 		}
@@ -145,6 +145,9 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	}
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
+		if !s.isSingle(pid) {
+			t.guard.addRouter(pid)
+		}
 		t.guard.top.Store(pid)
 		if s.isSingle(pid) && s.made[0].isPlain {
 			t.guard.plainTop.Store(s.made[0])

@@ -1,78 +1,81 @@
 package app
 
 import (
-	"reflect"
-	"sync/atomic"
-	"time"
+	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/app/internal/hostfields"
 )
 
-// A childRouter is a router of protoactor that ends with its parent. By itself it would only say so, and keep its name and its workers.
-type childRouter struct {
-	actor.Process
-	system    *actor.ActorSystem
-	isStopped atomic.Bool // by its parent
+// A treeRouter is a router of protoactor within a tree. It stands behind the PID that its spawn has returned, with the rules of a treeActor:
+// neither the stops of one tree nor the messages of an abandoned one reach a later tree.
+type treeRouter struct {
+	guard *mailGuard
+	pid   *actor.PID
+	proc  actor.Process
 }
 
-// tieRouter makes a childRouter of pid, if that is a router which package process has not taken over.
-func tieRouter(system *actor.ActorSystem, pid *actor.PID) (tied bool) {
-	id := pid.GetId()
-	if proc, _ := system.ProcessRegistry.GetLocal(id); reflect.TypeOf(proc).String() == "*router.process" {
-		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, &childRouter{Process: proc, system: system})
-		return true
+// addRouter enters what a spawn has returned into the tree, if that is a router.
+func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
+	t := g.tree
+	if _, hasHead := t.system.ProcessRegistry.GetLocal(pid.GetId() + "/router"); !hasHead {
+		return false
 	}
-	return false
+	r := &treeRouter{guard: g, pid: pid}
+	r.proc = r.holder()
+	hostfields.Pin(pid, r)
+	t.mu.Lock()
+	if len(t.routers) == cap(t.routers) {
+		living := slices.DeleteFunc(t.routers, func(r *treeRouter) bool { return r.holder() != r.proc })
+		t.routers = slices.Grow(living, len(living))
+	}
+	t.routers = append(t.routers, r)
+	t.mu.Unlock()
+	if t.halted.Load() {
+		r.halt()
+	}
+	return r.isTied()
 }
 
-// SendUserMessage routes a message. A PID remembers a router for ever, so after the stop a message goes to the router that has the name by now.
-func (r *childRouter) SendUserMessage(pid *actor.PID, envelope any) {
-	defer func() {
-		if r.isStopped.Load() && recover() != nil { // the stop has taken the last worker
-			r.system.DeadLetter.SendUserMessage(pid, envelope)
-		}
-	}()
-	r.recipient(pid, envelope).SendUserMessage(pid, envelope)
+// halt stops the router in place of its parent, which may hang. The next tree needs the name.
+func (r *treeRouter) halt() {
+	if r.holder() == r.proc {
+		r.proc.SendSystemMessage(r.pid, &actor.Stop{})
+	}
 }
 
-func (r *childRouter) recipient(pid *actor.PID, envelope any) actor.Process {
-	if !r.isStopped.Load() {
-		return r.Process
-	}
-	holder, _ := r.system.ProcessRegistry.GetLocal(pid.GetId())
-	next, isRouter := holder.(*childRouter)
-	if !isRouter || staysInTree(envelope) {
-		return r.system.DeadLetter
-	}
-	return next.Process
+func (r *treeRouter) holder() actor.Process {
+	proc, _ := r.guard.tree.system.ProcessRegistry.Get(r.pid)
+	return proc
 }
 
-// SendSystemMessage turns the parent's Stop into a real one, which blocks until the workers have ended.
-func (r *childRouter) SendSystemMessage(pid *actor.PID, msg any) {
-	if _, stops := msg.(*actor.Stop); stops {
-		r.isStopped.Store(true)
-		go r.stopAfterWorkers(pid)
-		return
-	}
-	r.Process.SendSystemMessage(pid, msg)
+// isTied is true for a router that a plain spawn has made. One that package process has spawned is one actor, whose PIDs follow its name.
+func (r *treeRouter) isTied() bool {
+	_, isActor := r.proc.(*actor.ActorProcess)
+	return !isActor
 }
 
-// stopAfterWorkers waits as a parent does for any child. The router's own Stop gives up after 10 s, and frees only one of its two names.
-// The parent's next spawn of that router would then block for ever.
-func (r *childRouter) stopAfterWorkers(pid *actor.PID) {
-	head := r.system.NewLocalPID(pid.GetId() + "/router")
-	proc, _ := r.system.ProcessRegistry.Get(head)
-	ended := actor.NewFuture(r.system, -1)
-	proc.SendSystemMessage(head, &actor.Watch{Watcher: ended.PID()})
-	hasEnded := make(chan error, 1)
-	go func() { hasEnded <- ended.Wait() }() // a worker that hangs is abandoned with its tree, which ends the wait
-	for waits := true; waits; {
-		proc.Stop(head)
-		select {
-		case <-hasEnded:
-			waits = false
-		case <-time.After(time.Second): // a late Restart of the parent's strategy undoes a Stop
-		}
+func (r *treeRouter) recipient(msg any) actor.Process {
+	if r.isTied() || (r.guard.tree.halted.Load() && staysInTree(msg)) {
+		return r.proc
 	}
-	r.Stop(pid)
+	return r.holder()
 }
+
+// SendUserMessage implements actor.Process.
+func (r *treeRouter) SendUserMessage(pid *actor.PID, msg any) {
+	to := r.recipient(msg)
+	if r.guard.stillHangs() {
+		to = r.guard.tree.system.DeadLetter
+	}
+	to.SendUserMessage(pid, msg)
+}
+
+// SendSystemMessage implements actor.Process.
+func (r *treeRouter) SendSystemMessage(pid *actor.PID, msg any) {
+	r.recipient(msg).SendSystemMessage(pid, msg)
+}
+
+// Stop implements actor.Process.
+func (r *treeRouter) Stop(pid *actor.PID) { r.recipient(&actor.Stop{}).Stop(pid) }

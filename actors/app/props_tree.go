@@ -26,9 +26,10 @@ type tree struct {
 	// isLastRound is true during a round of a backlog, until a handler sends something to an actor of the tree.
 	isLastRound atomic.Bool
 
-	mu     sync.Mutex
-	actors map[*actor.PID]*treeActor
-	fronts map[*actor.PID]*treeActor // the actors that a check looks at, however large the tree is
+	mu      sync.Mutex
+	actors  map[*actor.PID]*treeActor
+	fronts  map[*actor.PID]*treeActor // the actors that a check looks at, however large the tree is
+	routers []*treeRouter             // some may have ended
 }
 
 func newTree(system *actor.ActorSystem) *tree {
@@ -61,6 +62,7 @@ func (t *tree) spawned(made []*treeActor, under *treeEntry) {
 func (t *tree) halt() {
 	t.mu.Lock()
 	wasHalted := t.halted.Swap(true)
+	routers := slices.Clone(t.routers)
 	t.closeIfEmpty()
 	t.mu.Unlock()
 	if wasHalted {
@@ -68,6 +70,9 @@ func (t *tree) halt() {
 	}
 	for _, a := range t.living() {
 		a.proc.Stop(a.pid)
+	}
+	for _, r := range routers {
+		r.halt()
 	}
 }
 

@@ -4,6 +4,7 @@ package appctrl_test
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"strings"
 	"sync/atomic"
@@ -210,7 +211,6 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		pid := s.system.NewLocalPID("top/pool")
 		s.system.Root.Send(pid, job("panic"))
 		time.Sleep(time.Millisecond)
-		s.system.Root.Poison(pid) // meant for the former pool
 		ended := make(chan struct{})
 		go func() {
 			_, _ = process.AwaitEnd(t.Context(), s.system, pid, nil)
@@ -218,7 +218,7 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		}()
 		for range 2 { // during the producer of each worker
 			time.Sleep(70 * time.Millisecond)
-			if err := s.system.Root.RequestFuture(pid, 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			if err := s.system.Root.RequestFuture(s.system.NewLocalPID("top/pool"), 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("a future: %v", err)
 			}
 			if _, err := process.Call[any](t.Context(), s.system, pid, 1); !errors.Is(err, process.ErrNoProc) {
@@ -264,6 +264,52 @@ func TestAKeptPIDOfAPoolReachesTheNextTree(t *testing.T) {
 					t.Errorf("%s, after tree %d: %v", place, life, err)
 				}
 			}
+		})
+	}
+}
+
+func TestAParentThatHangsLosesItsRouterToTheNextTree(t *testing.T) {
+	for way, spawn := range map[string]func(actor.Context, *actor.Props, string) (*actor.PID, error){
+		"SpawnNamed": actor.Context.SpawnNamed,
+		"SpawnMonitor": func(ctx actor.Context, props *actor.Props, name string) (*actor.PID, error) {
+			pid, _, err := process.SpawnMonitor(ctx, props, name)
+			return pid, err
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			var latest atomic.Pointer[actor.PID]
+			parent := actor.PropsFromFunc(func(ctx actor.Context) {
+				if _, starts := ctx.Message().(*actor.Started); starts {
+					pid, err := spawn(ctx, router.NewRoundRobinPool(2, actor.WithFunc(doer)), "pool")
+					if err != nil {
+						t.Error(err)
+					}
+					latest.Store(pid)
+				}
+				doer(ctx)
+			})
+			onPair(t, app.Actor{Props: parent}, func(t *testing.T, s *stage) {
+				s.tell(s.active(2))
+				former, kept := latest.Load(), s.system.NewLocalPID("tree/pool")
+				ask := func() {
+					epoch, err := s.system.Root.RequestFuture(kept, job("epoch"), time.Second).Result()
+					s.see(fmt.Sprint(epoch, err))
+				}
+				ask()
+				s.do(2, func(ctx actor.Context) {
+					blockForLong(ctx)
+					ctx.Send(former, deed(func(actor.Context) { s.see("a job of the former tree") }))
+					ctx.Poison(former)
+					ctx.Stop(former)
+				})
+				time.Sleep(time.Minute)
+				s.tell(s.active(3))
+				ask()
+				time.Sleep(10 * time.Minute) // the parent wakes up, and ends
+				ask()
+				s.see(fmt.Sprint(app.Hangs(s.system)))
+				s.saw(t, "2 <nil>", "3 <nil>", "3 <nil>", "[]")
+			})
 		})
 	}
 }

@@ -164,7 +164,7 @@ func callError(to *actor.PID, req any, err error) error {
 
 // goneError is the error of a call whose target has ended, as protoactor reports it.
 func (p *plane) goneError(who *actor.PID, proc actor.Process, gone *actor.Terminated) error {
-	if router, is := proc.(*pool); is {
+	if router := poolOf(proc); router != nil {
 		return &ExitError{Who: who, Reason: router.reason(), Taken: true}
 	}
 	if reason, ours := p.endingOf(proc); ours {

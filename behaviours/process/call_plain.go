@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // An Answerer is a plain protoactor actor that answers calls, perhaps later. A plain actor that is none has to answer before it returns
@@ -49,9 +51,9 @@ func (f *followUp) GetAutoResponse(ctx actor.Context) any {
 	return f
 }
 
-// follow sends a follow-up, if the target is an actor. The caller's process gets it back, and ignores it.
+// follow sends a follow-up, if the target is a single actor. The caller's process gets it back, and ignores it.
 func follow(to *actor.PID, proc actor.Process, caller *actor.PID, call From) {
-	if _, is := proc.(*actor.ActorProcess); is {
+	if _, is := proc.(*actor.ActorProcess); is && poolOf(proc) == nil {
 		proc.SendUserMessage(to, &actor.MessageEnvelope{Message: &followUp{call}, Sender: caller})
 	}
 }
@@ -78,7 +80,7 @@ type delegated struct {
 
 // standsFor reports whether who is the delegate, or a worker of a delegate that is a router.
 func (d *delegated) standsFor(who *actor.PID) bool {
-	worker, routed := strings.CutPrefix(who.GetId(), d.to.GetId()+headSuffix+"/$")
+	worker, routed := strings.CutPrefix(who.GetId(), d.to.GetId()+hostapi.HeadSuffix+"/$")
 	return who.GetId() == d.to.GetId() || (routed && !strings.Contains(worker, "/"))
 }
 

@@ -7,8 +7,6 @@ import (
 	"strconv"
 
 	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A Down tells a watcher that the actor it monitors has ended.
@@ -57,7 +55,7 @@ func SpawnMonitor(ctx actor.Context, props *actor.Props, name string) (*actor.PI
 			pt, isNew = p.add(w, child.Self())
 		}
 	})
-	pid, err := ctx.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic, hostapi.PrimeMailbox), name)
+	pid, err := ctx.SpawnNamed(props.Clone(early, asChild), name)
 	switch {
 	case err != nil:
 		Demonitor(ctx, w.ref)

@@ -21,7 +21,7 @@ type Nursery struct {
 // NewNursery prepares props for many spawns.
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
-	n.props = props.Clone(actor.WithOnInit(n.receive), hostapi.DeferProducerPanic, hostapi.PrimeMailbox)
+	n.props = props.Clone(actor.WithOnInit(n.receive), asChild)
 	return n
 }
 

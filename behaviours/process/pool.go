@@ -1,107 +1,72 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A pool makes a router of protoactor behave as one actor.
 //
 // A router is a proxy process under the spawned name, a head actor NAME/router, and the head's children, its workers; a group router has
-// none. The proxy blocks whoever stops it, and answers its parent's end with Terminated while the workers run on. So a pool takes the
-// proxy's place in the registry, and keeps these rules:
+// none. The proxy blocks whoever stops it, and answers its parent's end with Terminated while the workers run on. So the name goes
+// to an ordinary actor's process, whose mailbox is the pool. PIDs then follow a restart as they do for any actor. The pool keeps these rules:
 //
 //  1. A Touch is answered when every worker has answered one.
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
+//  4. Messages are refused until all workers are spawned, and once the pool stops.
 type pool struct {
-	plane       *plane
-	proxy, head actor.Process
-	headPID     *actor.PID
-	running     context.Context // ends when the pool begins to stop; its cause is the exit reason
-	cancel      context.CancelCauseFunc
+	*hostapi.Router
+	plane   *plane
+	proc    actor.Process   // the process that has the name
+	name    *actor.PID      // the PID in dead letters, which may precede the end of the spawn
+	running context.Context // ends when the pool begins to stop; its cause is the exit reason
+	cancel  context.CancelCauseFunc
 
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
+	wasEmptied  bool // the latest change of workers was the end of the last one
 	headEnded   bool
+	isOver      bool // the name is free
 }
 
-var _ actor.Process = (*pool)(nil)
-
-const headSuffix = "/router"
-
-// poolAt returns the pool of the router that has id, and makes it at the first call. It returns nil if id is not a router's.
-func poolAt(system *actor.ActorSystem, id string) *pool {
-	registry := system.ProcessRegistry
-	proxy, exists := registry.GetLocal(id)
-	switch proxy := proxy.(type) {
-	case *pool:
-		return proxy
-	case *actor.ActorProcess:
-		return nil
-	}
-	headPID := system.NewLocalPID(id + headSuffix)
-	head, hasHead := registry.GetLocal(headPID.GetId())
-	if !exists || !hasHead {
-		return nil
-	}
-	p := &pool{plane: planeOf(system), proxy: proxy, head: head, headPID: headPID, workers: map[*actor.PID]chan struct{}{}}
+func newPool(router *hostapi.Router) actor.Process {
+	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
+	p.proc = actor.NewActorProcess(p)
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
-	head.SendSystemMessage(headPID, &actor.Watch{Watcher: system.NewLocalPID(id)})
-	registry.LocalPIDs.GetBucket(id).Set(id, p)
-	registry.LocalPIDs.GetBucket(headPID.GetId()).Set(headPID.GetId(), &headTap{Process: head, pool: p})
+	p.Head.SendSystemMessage(p.HeadPID, &actor.Watch{Watcher: p.name})
+	head := p.HeadPID.GetId()
+	p.System.ProcessRegistry.LocalPIDs.GetBucket(head).Set(head, &headTap{Process: p.Head, pool: p})
+	return p.proc
+}
+
+// poolOf returns nil if a process is not that of a pool.
+func poolOf(proc actor.Process) *pool {
+	p, _ := hostapi.MailboxOf(proc).(*pool)
 	return p
-}
-
-// A spawnRecord finds out what one spawn has made: an actor, or a router.
-type spawnRecord struct {
-	self *actor.PID // the child's PID; nil for a router, and if a spawn function has ignored the Props
-	pool *pool
-}
-
-// note is called before each actor of the spawn starts. It reports whether that actor is the child itself.
-func (r *spawnRecord) note(made actor.Context) bool {
-	if id, belowHead := strings.CutSuffix(made.Parent().GetId(), headSuffix); belowHead {
-		if p := poolAt(made.ActorSystem(), id); p != nil {
-			r.pool = p
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			p.workers[made.Self()] = make(chan struct{})
-			return false
-		}
-	}
-	if r.self != nil {
-		return false
-	}
-	r.self = made.Self()
-	return true
-}
-
-// router returns the pool if the spawn that has returned pid has made a router. The caller must then call attach.
-func (r *spawnRecord) router(system *actor.ActorSystem, pid *actor.PID) *pool {
-	if r.self != nil || r.pool != nil {
-		return r.pool
-	}
-	return poolAt(system, pid.GetId())
 }
 
 // attach gives the pool the PID that its spawn has returned, and its parent, which may be nil.
 func (p *pool) attach(pid, parent *actor.PID) {
 	p.mu.Lock()
 	p.pid, p.parent = pid, parent
-	over := p.headEnded
+	over, isEmpty := p.headEnded, p.wasEmptied
 	p.mu.Unlock()
 	if over {
 		p.finish()
+	} else if isEmpty {
+		p.stopWith(ErrUnknown)
 	}
 }
 
@@ -110,16 +75,15 @@ func (p *pool) reason() error { return context.Cause(p.running) }
 
 func (p *pool) stopWith(reason error) {
 	p.cancel(reason)
-	p.head.Stop(p.headPID)
+	p.Head.Stop(p.HeadPID)
 }
 
 func (p *pool) finish() {
-	p.plane.system.ProcessRegistry.Remove(p.pid)
-	p.plane.fire(p, p.reason())
-	p.plane.fire(p.proxy, p.reason()) // monitors from before the first worker
+	p.System.ProcessRegistry.Remove(p.pid)
+	p.plane.fire(p.proc, p.reason())
 	p.mu.Lock()
 	watchers := p.watchers
-	p.watchers = nil
+	p.watchers, p.isOver = nil, true
 	p.mu.Unlock()
 	for _, watcher := range watchers {
 		p.tellEnd(watcher)
@@ -128,7 +92,7 @@ func (p *pool) finish() {
 }
 
 func (p *pool) tellEnd(to *actor.PID) {
-	if proc, exists := p.plane.system.ProcessRegistry.Get(to); exists {
+	if proc, exists := p.System.ProcessRegistry.Get(to); exists {
 		proc.SendSystemMessage(to, &actor.Terminated{Who: p.pid})
 	}
 }
@@ -139,50 +103,52 @@ func (p *pool) liveWorkers() map[*actor.PID]chan struct{} {
 	return maps.Clone(p.workers)
 }
 
-// SendUserMessage routes a message. A Touch and a PoisonPill are for all workers.
-func (p *pool) SendUserMessage(pid *actor.PID, envelope any) {
-	if p.running.Err() != nil {
-		p.tooLate(pid, envelope)
-		return
-	}
-	switch actor.UnwrapEnvelopeMessage(envelope).(type) {
-	case *actor.Touch:
-		go p.touchAll(pid, actor.UnwrapEnvelopeSender(envelope))
-	case *actor.PoisonPill:
-		workers := p.liveWorkers()
-		for worker := range workers {
-			p.plane.system.Root.Poison(worker)
-		}
-		if len(workers) == 0 {
-			p.Stop(pid)
-		}
+// PostUserMessage routes a message. A Touch and a PoisonPill are for all workers.
+func (p *pool) PostUserMessage(envelope any) {
+	msg := actor.UnwrapEnvelopeMessage(envelope)
+	_, isTouch := msg.(*actor.Touch)
+	_, isPill := msg.(*actor.PoisonPill)
+	switch {
+	case p.running.Err() != nil:
+		refuseUnrouted(p.System, p.name, envelope)
+	case isTouch:
+		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
+	case isPill:
+		p.poison()
+	case p.IsSpawned():
+		route(p.System, p.Proxy, p.name, envelope)
 	default:
-		route(p.plane.system, p.proxy, pid, envelope)
+		refuseUnrouted(p.System, p.name, envelope)
 	}
 }
 
-// tooLate passes a message on to the process that has the name by now, because a PID remembers a pool for ever.
-func (p *pool) tooLate(pid *actor.PID, envelope any) {
-	next, exists := p.plane.system.ProcessRegistry.GetLocal(pid.GetId())
-	_, isPill := actor.UnwrapEnvelopeMessage(envelope).(*actor.PoisonPill)
-	bypassesPool := isPill && isRouter(next) // the router would free its name later, when another pool may have it
-	if exists && next != actor.Process(p) && !bypassesPool {
-		sendTo(p.plane.system, next, pid, envelope)
+func (p *pool) poison() {
+	mayHaveWork := p.IsSpawned()
+	workers := p.liveWorkers()
+	if !mayHaveWork || len(workers) == 0 {
+		p.stopWith(ErrShutdown)
 		return
 	}
-	refuseUnrouted(p.plane.system, pid, envelope)
+	for worker := range workers {
+		p.System.Root.Poison(worker)
+	}
 }
 
 // touchAtMost is longer than the timeout of any start or check, after which the pool is stopped.
 const touchAtMost = 24 * time.Hour
 
-func (p *pool) touchAll(pid, sender *actor.PID) {
+func (p *pool) touchAll(sender *actor.PID) {
 	ctx, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
+	select {
+	case <-p.Spawned:
+	case <-ctx.Done():
+		return
+	}
 	var touches sync.WaitGroup // side by side, so that the order of a map does not decide when a worker is touched
 	for worker, ended := range p.liveWorkers() {
 		touches.Go(func() {
-			if Touch(ctx, p.plane.system, worker) == nil {
+			if Touch(ctx, p.System, worker) == nil {
 				return
 			}
 			select {
@@ -192,19 +158,22 @@ func (p *pool) touchAll(pid, sender *actor.PID) {
 		})
 	}
 	touches.Wait()
+	p.mu.Lock()
+	who := cmp.Or(p.pid, p.name) // a supervisor knows its child by that pointer
+	p.mu.Unlock()
 	if ctx.Err() == nil && sender != nil {
-		p.plane.system.Root.Send(sender, &actor.Touched{Who: pid})
+		p.System.Root.Send(sender, &actor.Touched{Who: who})
 	}
 }
 
-// SendSystemMessage keeps the watchers, and learns of the head's end.
-func (p *pool) SendSystemMessage(pid *actor.PID, msg any) {
+// PostSystemMessage keeps the watchers, and learns of the head's end. A Stop does not wait for the workers.
+func (p *pool) PostSystemMessage(msg any) {
 	switch msg := msg.(type) {
 	case *actor.Stop:
-		p.Stop(pid)
+		p.stopWith(ErrShutdown)
 	case *actor.Watch:
 		p.mu.Lock()
-		over := p.headEnded && p.pid != nil
+		over := p.isOver
 		if !over && !slices.ContainsFunc(p.watchers, msg.GetWatcher().Equal) {
 			p.watchers = append(p.watchers, msg.GetWatcher())
 		}
@@ -227,12 +196,20 @@ func (p *pool) SendSystemMessage(pid *actor.PID, msg any) {
 		}
 	case *probe: // the Touch that follows shows that a router cannot be inspected
 	default:
-		p.proxy.SendSystemMessage(pid, msg)
+		if p.running.Err() == nil { // a late Restart would undo the stop
+			p.Head.SendSystemMessage(p.HeadPID, msg)
+		}
 	}
 }
 
-// Stop stops all workers, and does not wait for them.
-func (p *pool) Stop(*actor.PID) { p.stopWith(ErrShutdown) }
+// RegisterHandlers implements actor.Mailbox.
+func (*pool) RegisterHandlers(actor.MessageInvoker, actor.Dispatcher) {}
+
+// Start implements actor.Mailbox.
+func (*pool) Start() {}
+
+// UserMessageCount implements actor.Mailbox. Messages wait at the workers.
+func (*pool) UserMessageCount() int { return 0 }
 
 // A headTap stands before the head of a pool, and reads what the workers tell their parent.
 type headTap struct {
@@ -252,11 +229,18 @@ func (t *headTap) SendSystemMessage(pid *actor.PID, msg any) {
 	t.Process.SendSystemMessage(pid, msg)
 }
 
+func (p *pool) addWorker(worker *actor.PID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.workers[worker], p.wasEmptied = make(chan struct{}), false
+}
+
 func (p *pool) workerEnded(worker *actor.PID) {
 	p.mu.Lock()
 	ended, ours := p.workers[worker]
 	delete(p.workers, worker)
-	last := len(p.workers) == 0
+	p.wasEmptied = p.wasEmptied || (ours && len(p.workers) == 0)
+	last := p.wasEmptied && p.pid != nil // during the spawn, more may follow
 	p.mu.Unlock()
 	if !ours {
 		return

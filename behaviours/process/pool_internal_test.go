@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A notingHead stands for the head of a router.
@@ -14,15 +16,14 @@ type notingHead struct {
 
 func (h *notingHead) SendSystemMessage(*actor.PID, any) { h.note() }
 
-// If a stop overtook the Watch, the pool would end while its head has its name, and the next spawn would never return.
+// If a stop overtook the Watch, the pool would end while its head has its name, and the next spawn would fail.
 func TestAPoolWatchesItsHeadBeforeAnybodyCanStopIt(t *testing.T) {
 	system := actor.NewActorSystem()
 	defer system.Shutdown()
-	registry := system.ProcessRegistry
-	var holderAtWatch actor.Process
-	registry.Add(system.DeadLetter, "pool")
-	registry.Add(&notingHead{note: func() { holderAtWatch, _ = registry.GetLocal("pool") }}, "pool"+headSuffix)
-	if p := poolAt(system, "pool"); holderAtWatch != p.proxy {
-		t.Errorf("at the Watch, a %T has the name", holderAtWatch)
+	isWatched := false
+	head := &notingHead{note: func() { isWatched = true }}
+	newPool(&hostapi.Router{System: system, ID: "pool", Head: head, HeadPID: system.NewLocalPID("pool/router")})
+	if _, hasName := system.ProcessRegistry.GetLocal("pool"); hasName || !isWatched {
+		t.Errorf("the new pool has its name: %v, and watches its head: %v", hasName, isWatched)
 	}
 }

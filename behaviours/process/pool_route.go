@@ -6,7 +6,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// sendTo gives a message to a process that was found by its name. That may be a router which is still being spawned, and has no pool yet.
+// sendTo gives a message to a process that was found by its name. That may be a router that the user has spawned, which has no pool.
 func sendTo(system *actor.ActorSystem, proc actor.Process, pid *actor.PID, envelope any) {
 	if isRouter(proc) {
 		route(system, proc, pid, envelope)

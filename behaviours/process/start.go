@@ -38,14 +38,14 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 			a.lifeOf().begun = func() { Respond(m.request.From, nil, nil) }
 		}
 	})
-	pid, err := parent.SpawnNamed(props.Clone(early, hostapi.DeferProducerPanic, hostapi.PrimeMailbox), name)
+	pid, err := parent.SpawnNamed(props.Clone(early, asChild), name)
 	if err != nil {
 		_, _ = s.giveUp(m.request.From.seq, err)
 		return nil, fmt.Errorf("process: start of %q: %w", name, err)
 	}
 	router := made.router(system, pid)
 	if router != nil {
-		m.proc = router
+		m.proc = router.proc
 		router.attach(pid, parent.Self())
 	}
 	if m.proc == nil { // a spawn function of the user's

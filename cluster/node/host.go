@@ -29,6 +29,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "mailboxProducer", reflect.TypeFor[actor.MailboxProducer]()},
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
+		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
 		{reflect.TypeFor[eventstream.EventStream](), "subscriptions", reflect.TypeFor[[]*eventstream.Subscription]()},
 		{contextType(system), "self", reflect.TypeFor[*actor.PID]()},

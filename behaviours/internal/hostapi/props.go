@@ -2,6 +2,7 @@ package hostapi
 
 import (
 	"reflect"
+	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -13,6 +14,20 @@ var (
 	mailboxOf    = field[actor.MailboxProducer]("mailboxProducer")
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 )
+
+// MailboxOf returns the mailbox of an actor, and nil for any other process. A member checks that private field too.
+func MailboxOf(proc actor.Process) actor.Mailbox {
+	if _, isActor := proc.(*actor.ActorProcess); !isActor {
+		return nil
+	}
+	f := reflect.ValueOf(proc).Elem().FieldByName("mailbox")
+	return *reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*actor.Mailbox)
+}
+
+// forgetProcess makes a PID look up its name again.
+func forgetProcess(pid *actor.PID) {
+	(*atomic.Pointer[actor.Process])(reflect.ValueOf(pid).Elem().FieldByName("p").Addr().UnsafePointer()).Store(nil)
+}
 
 // field returns the accessor of a field of Props, which panics unless there is such a field of type T.
 func field[T any](name string) func(*actor.Props) *T {

@@ -1,0 +1,253 @@
+//go:build !race
+
+package app_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/router"
+
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/behaviours/supervisor"
+)
+
+// A crew counts the workers of a pool. They echo numbers, and panic at a text.
+type crew struct{ living, handled atomic.Int64 }
+
+func (w *crew) Receive(c actor.Context) {
+	switch msg := c.Message().(type) {
+	case *actor.Started:
+		w.living.Add(1)
+	case *actor.Stopped, *actor.Restarting:
+		w.living.Add(-1)
+	case int:
+		w.handled.Add(1)
+		c.Respond(msg)
+	case string:
+		panic(msg)
+	}
+}
+
+// slowly makes each step of a spawn take 10 ms.
+func (w *crew) slowly(props *actor.Props) {
+	props.Configure(actor.WithProducer(func() actor.Actor {
+		time.Sleep(10 * time.Millisecond)
+		return w
+	}), actor.WithOnInit(func(actor.Context) { time.Sleep(10 * time.Millisecond) }))
+}
+
+// routerIn returns a new PID of the only router of a system.
+func routerIn(system *actor.ActorSystem) *actor.PID {
+	for _, id := range []string{"top/child", "top"} {
+		if _, exists := system.ProcessRegistry.GetLocal(id + "/router"); exists {
+			return system.NewLocalPID(id)
+		}
+	}
+	return nil
+}
+
+func TestAPIDThatMeetsTheSpawnOfAPoolWorks(t *testing.T) {
+	request := func(msg any) func(*actor.ActorSystem, *actor.PID) error {
+		return func(s *actor.ActorSystem, pid *actor.PID) error {
+			return s.Root.RequestFuture(pid, msg, time.Second).Wait()
+		}
+	}
+	uses := map[string]struct {
+		use  func(*actor.ActorSystem, *actor.PID) error
+		want error // nil if the use ends the pool
+	}{
+		"request":    {request(1), actor.ErrDeadLetter},
+		"management": {request(&router.GetRoutees{}), actor.ErrDeadLetter},
+		"call": {func(s *actor.ActorSystem, pid *actor.PID) error {
+			_, err := process.Call[any](context.Background(), s, pid, 1)
+			return err
+		}, process.ErrNoProc},
+		"stop":   {func(s *actor.ActorSystem, pid *actor.PID) error { return s.Root.StopFuture(pid).Wait() }, nil},
+		"poison": {func(s *actor.ActorSystem, pid *actor.PID) error { return s.Root.PoisonFuture(pid).Wait() }, nil},
+	}
+	for way, spawn := range spawnWays() {
+		for name, c := range uses {
+			for _, after := range []time.Duration{5 * time.Millisecond, 15 * time.Millisecond, 25 * time.Millisecond} {
+				t.Run(fmt.Sprint(way, ", ", name, ", ", after), func(t *testing.T) {
+					actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+						var w crew
+						var pid *actor.PID
+						var early sync.WaitGroup
+						early.Go(func() {
+							time.Sleep(after)
+							pid = routerIn(system)
+							if err := c.use(system, pid); !errors.Is(err, c.want) {
+								t.Errorf("the early use: %v", err)
+							}
+						})
+						if stop, err := spawn(t, system, router.NewRoundRobinPool(2, w.slowly)); err == nil {
+							defer stop()
+						}
+						early.Wait()
+						actorstest.Sleep(time.Second)
+						err := request(1)(system, pid)
+						serves := err == nil && w.living.Load() == 2
+						isGone := errors.Is(err, actor.ErrDeadLetter) && w.living.Load() == 0 && routerIn(system) == nil
+						if serves != (c.want != nil) || serves == isGone {
+							t.Errorf("afterwards %d workers live, and a request has %v", w.living.Load(), err)
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+func TestSupervisedActorsOutlastRandomMessagesDuringTheirSpawns(t *testing.T) {
+	for seed := range uint64(200) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				disturbSpawns(t, system, rand.New(rand.NewPCG(seed, 0)))
+			})
+		})
+	}
+}
+
+func disturbSpawns(t *testing.T, system *actor.ActorSystem, r *rand.Rand) {
+	var w crew
+	size, props := 1+r.IntN(3), actor.PropsFromFunc(nil)
+	if size > 1 {
+		props = router.NewRoundRobinPool(size)
+	}
+	props.Configure(w.slowly, []actor.PropsOption{actor.WithMailbox(nil), actor.WithMailbox(wrapped), process.WithMailbox(actor.Unbounded())}[r.IntN(3)])
+	top := supervisor.Props(supervisor.Spec{MaxRestarts: 1000, Children: []supervisor.Child{{ID: "child", Props: props}}})
+	stop, err := spawnWays()[[]string{"StartWait", "top of a tree"}[r.IntN(2)]](t, system, top)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stop()
+	var pids []*actor.PID
+	var requests, ends []interface{ Wait() error }
+	for range 40 {
+		actorstest.Sleep(time.Duration(r.IntN(20))*time.Millisecond + time.Microsecond)
+		pids = append(pids, system.NewLocalPID("top/child"))
+		switch pid := pids[r.IntN(len(pids))]; r.IntN(8) {
+		case 0:
+			system.Root.Send(pid, "a bad message")
+		case 1:
+			ends = append(ends, system.Root.StopFuture(pid))
+		case 2:
+			ends = append(ends, system.Root.PoisonFuture(pid))
+		default:
+			requests = append(requests, system.Root.RequestFuture(pid, 1, time.Second))
+		}
+	}
+	actorstest.Sleep(time.Second)
+	for _, end := range ends {
+		if err := end.Wait(); err != nil {
+			t.Errorf("a stop: %v", err)
+		}
+	}
+	for _, request := range requests {
+		if request.Wait() == nil {
+			w.handled.Add(-1)
+		}
+	}
+	if w.handled.Load() != 0 || w.living.Load() != int64(size) {
+		t.Errorf("%d more requests were handled than answered, and %d of %d actors live", w.handled.Load(), w.living.Load(), size)
+	}
+	for i, pid := range pids {
+		if err := system.Root.RequestFuture(pid, 1, time.Second).Wait(); err != nil {
+			t.Errorf("PID %d: %v", i, err)
+		}
+	}
+}
+
+func TestTheWorkersOfAPoolHaveTheirUsualSystemAndNames(t *testing.T) {
+	for way, spawn := range spawnWays() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			seen := make(chan actor.Context, 1)
+			stop, err := spawn(t, system, router.NewRandomPool(1, new(crew).slowly, actor.WithOnInit(func(c actor.Context) { seen <- c })))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer stop()
+			actorstest.Sleep(time.Second)
+			if c := <-seen; c.ActorSystem() != system || !strings.HasPrefix(c.Self().GetId(), routerIn(system).GetId()+"/router/$") {
+				t.Errorf("%s: the worker is %v in %p, and the system is %p", way, c.Self(), c.ActorSystem(), system)
+			}
+		})
+	}
+}
+
+func TestAPoolWhoseNameIsTakenIsNotSpawned(t *testing.T) {
+	for taken, other := range map[string]string{"top": "top/router", "top/router": "top"} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			holder, _ := system.Root.SpawnNamed(actor.PropsFromFunc(w.Receive), taken)
+			defer system.Root.Stop(holder)
+			_, err := process.StartWait(t.Context(), system.Root, router.NewRandomPool(2, w.slowly), "top")
+			actorstest.Sleep(time.Second)
+			if _, isLeft := system.ProcessRegistry.GetLocal(other); !errors.Is(err, actor.ErrNameExists) || isLeft || w.living.Load() != 1 {
+				t.Errorf("beside %s: %v; %d actors live; %s exists: %v", taken, err, w.living.Load(), other, isLeft)
+			}
+		})
+	}
+}
+
+func TestAPoolEndsOnlyIfNoWorkerOutlastsItsSpawn(t *testing.T) {
+	for quitters, isServed := range map[int]bool{1: true, 2: false} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			left := quitters
+			quit := actor.WithOnInit(func(c actor.Context) {
+				if left--; left >= 0 {
+					c.Stop(c.Self())
+				}
+			})
+			pool := router.NewRandomPool(2, new(crew).slowly, quit, actor.WithDispatcher(actor.NewSynchronizedDispatcher(1)))
+			if _, err := process.StartWait(t.Context(), system.Root, pool, "top"); (err == nil) != isServed {
+				t.Errorf("%d of 2 workers have ended: %v", quitters, err)
+			}
+			system.Root.Stop(system.NewLocalPID("top"))
+		})
+	}
+}
+
+func TestARouterInPlaceOfAnActorStartsAndEndsWithItsParent(t *testing.T) {
+	var w crew
+	pool := router.NewRandomPool(2, w.slowly)
+	replace := func(next actor.SpawnFunc) actor.SpawnFunc {
+		return func(s *actor.ActorSystem, id string, _ *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+			return next(s, id, pool, parent)
+		}
+	}
+	byParent := func(_ *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+		return parent.SpawnNamed(props, path.Base(id))
+	}
+	for way, spawn := range spawnWays() {
+		for kind, props := range map[string]*actor.Props{
+			"spawn function":   actor.PropsFromFunc(nil, actor.WithSpawnFunc(replace(byParent))),
+			"spawn middleware": supervisorAbove(actor.PropsFromFunc(nil)).Configure(actor.WithSpawnMiddleware(replace)),
+		} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				stop, err := spawn(t, system, props)
+				if err != nil {
+					t.Fatalf("%s, %s: %v", way, kind, err)
+				}
+				actorstest.Sleep(time.Minute)
+				before := w.living.Load()
+				stop()
+				actorstest.Sleep(time.Second)
+				if before != 2 || w.living.Load() != 0 {
+					t.Errorf("%s, %s: %d workers before the stop, and %d after it", way, kind, before, w.living.Load())
+				}
+			})
+		}
+	}
+}
