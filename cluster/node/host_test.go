@@ -24,7 +24,7 @@ func TestEveryPrivateFieldOfProtoActorIsChecked(t *testing.T) {
 		}
 	}
 	slices.Sort(checked)
-	used := matchesIn(t, `(?:field\[.*|(?:mixin|stream)\.FieldByName\()"(\w+)"\)`,
+	used := matchesIn(t, `(?:field\[.*|\.FieldByName\()"([a-z]\w*)"\)`,
 		"actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go", "behaviours/internal/hostapi/journal.go",
 		"behaviours/internal/hostapi/deadletter.go")
 	if !slices.Equal(used, checked) {
