@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -125,6 +126,91 @@ func TestAMessageThatMeetsASpawnFollowsStarted(t *testing.T) {
 			})
 		}
 	}
+}
+
+// An inlineMailbox runs its actor in the sender's goroutine.
+type inlineMailbox struct {
+	actor.Mailbox
+	mu sync.Mutex
+	to actor.MessageInvoker
+}
+
+func (m *inlineMailbox) RegisterHandlers(to actor.MessageInvoker, _ actor.Dispatcher) { m.to = to }
+
+func (m *inlineMailbox) PostUserMessage(msg any) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.to.InvokeUserMessage(msg)
+}
+
+func (m *inlineMailbox) PostSystemMessage(msg any) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.to.InvokeSystemMessage(msg)
+}
+
+func TestOnInitMaySendMoreThanAMailboxHolds(t *testing.T) {
+	for name, option := range map[string]actor.PropsOption{
+		"bounded": process.WithMailbox(actor.Bounded(4)),
+		"inline":  actor.WithMailbox(func() actor.Mailbox { return &inlineMailbox{Mailbox: wrapped()} }),
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var got []int
+			pid, err := process.StartWait(t.Context(), system.Root, actor.PropsFromFunc(func(c actor.Context) {
+				if n, is := c.Message().(int); is {
+					got = append(got, n)
+				}
+			}, option, actor.WithOnInit(func(c actor.Context) {
+				for n := range 10 {
+					c.Send(c.Self(), n)
+				}
+			})), "top")
+			if err != nil || len(got) != 10 || !slices.IsSorted(got) {
+				t.Fatalf("%s: the actor has got %v, and the start %v", name, got, err)
+			}
+			system.Root.Stop(pid)
+		})
+	}
+}
+
+func TestASynchronousActorHandlesItsOwnMessagesWithinItsSpawn(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		began := time.Now()
+		defer system.Root.Stop(system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+			switch msg := c.Message().(type) {
+			case *actor.Started:
+				c.Send(c.Self(), time.Second)
+			case time.Duration:
+				time.Sleep(msg)
+			}
+		}, process.WithMailbox(wrapped), actor.WithDispatcher(actor.NewSynchronizedDispatcher(10)))))
+		if took := time.Since(began); took != time.Second {
+			t.Errorf("the spawn has taken %v", took)
+		}
+	})
+}
+
+// The flood begins during the spawn, and the actor is stopped in the middle of it.
+func TestAFullChannelSlowsItsSenderAndBlocksNeitherSpawnNorStop(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		queue, began := make(channelMailbox, 4), time.Now()
+		pid := system.Root.Spawn(actor.PropsFromFunc(func(actor.Context) { time.Sleep(time.Millisecond) },
+			actor.WithMailbox(func() actor.Mailbox { return queue }), process.WithPrimedMailbox(), actor.WithOnInit(func(c actor.Context) {
+				for n := range 10 {
+					c.Send(c.Self(), n)
+				}
+			})))
+		spawning := time.Since(began)
+		for n := range 5000 {
+			system.Root.Send(pid, n)
+		}
+		sending := time.Since(began)
+		system.Root.Stop(pid)
+		actorstest.Sleep(2 * time.Minute)
+		if spawning > 0 || sending < 2*time.Second || len(queue) > 0 {
+			t.Errorf("the spawn has taken %v, the sends %v, and %d messages are left", spawning, sending, len(queue))
+		}
+	})
 }
 
 // A sender waits at a full queue by spinning, which would hold up virtual time. So the test looks whether the queue is emptied.

@@ -13,7 +13,7 @@ import (
 // Machine.Stop and Machine.Ready, and would not answer calls that are queued when it ends. By default an actor has this
 // package's unbounded queue, which supports neither protoactor's mailbox middleware nor its MessageBatch.
 func WithMailbox(producer actor.MailboxProducer) actor.PropsOption {
-	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: hostapi.Prime(producer())} })
+	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: hostapi.Gate(producer())} })
 }
 
 func withOwnMailbox() actor.PropsOption {

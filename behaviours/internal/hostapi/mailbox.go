@@ -17,7 +17,7 @@ var hostMailbox = reflect.TypeOf(unbounded())
 func PrimeMailbox(props *actor.Props) {
 	producer := mailboxOf(props)
 	if produce := *producer; produce != nil {
-		*producer = func() actor.Mailbox { return Prime(produce()) }
+		*producer = func() actor.Mailbox { return primed(produce()) }
 		return
 	}
 	*producer = func() actor.Mailbox { return &PrimedMailbox{Mailbox: unbounded(), isDefault: true} }
@@ -28,15 +28,15 @@ type Primed struct{}
 
 func (Primed) takesEarlyMessages() {}
 
-// Prime returns a mailbox that can take messages before it has its handlers.
-func Prime(mailbox actor.Mailbox) actor.Mailbox {
+// primed returns a mailbox that can take messages before it has its handlers.
+func primed(mailbox actor.Mailbox) actor.Mailbox {
 	if _, isPrimed := mailbox.(interface{ takesEarlyMessages() }); isPrimed {
 		return mailbox
 	}
 	if reflect.TypeOf(mailbox) == hostMailbox {
 		return &PrimedMailbox{Mailbox: mailbox}
 	}
-	return &customMailbox{Mailbox: mailbox}
+	return Gate(mailbox)
 }
 
 // A PrimedMailbox queues Started before any other message, and holds the run that Started asks for. The mailbox then counts as running, so
@@ -126,7 +126,15 @@ func WithDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.Messag
 // InvokeSystemMessage implements actor.MessageInvoker.
 func (d *drainer) InvokeSystemMessage(msg any) {
 	d.MessageInvoker.InvokeSystemMessage(msg)
-	if holder, _ := d.registry.GetLocal(d.id); holder != d.proc && d.mailbox.UserMessageCount() > 0 {
+	if holder, _ := d.registry.GetLocal(d.id); holder != d.proc && needsResume(d.mailbox) {
 		d.mailbox.PostSystemMessage(&actor.ResumeMailbox{})
 	}
+}
+
+// needsResume spares a mailbox of an unknown type a needless message, for which it may have no room.
+func needsResume(mailbox actor.Mailbox) bool {
+	if g, isGate := mailbox.(*gate); isGate {
+		return g.isSuspended.Load()
+	}
+	return mailbox.UserMessageCount() > 0
 }
