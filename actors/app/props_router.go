@@ -57,10 +57,14 @@ func (r *treeRouter) isTied() bool {
 }
 
 func (r *treeRouter) recipient(msg any) actor.Process {
-	if r.isTied() || (r.guard.tree.halted.Load() && staysInTree(msg)) {
+	switch t := r.guard.tree; {
+	case t.halted.Load() && staysInTree(msg) && r.holder() != r.proc:
+		return t.system.DeadLetter
+	case r.isTied():
 		return r.proc
+	default:
+		return r.holder()
 	}
-	return r.holder()
 }
 
 // SendUserMessage implements actor.Process.

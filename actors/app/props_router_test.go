@@ -251,3 +251,83 @@ func TestARouterInPlaceOfAnActorStartsAndEndsWithItsParent(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeptPIDOfAPlainParentsPoolOutlastsEveryEnd(t *testing.T) {
+	for name, end := range map[string]func(actor.Context, *actor.PID){
+		"stop":   actor.Context.Stop,
+		"poison": actor.Context.Poison,
+		"no workers": func(c actor.Context, pid *actor.PID) {
+			c.Send(pid, &router.BroadcastMessage{Message: &actor.PoisonPill{}})
+		},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			stop, _ := startTree(system, "g/a", "top", plainAbove(actor.PropsFromFunc(func(c actor.Context) {
+				switch msg := c.Message().(type) {
+				case *actor.Started:
+					_, _ = c.SpawnNamed(router.NewRoundRobinPool(2, w.slowly), "pool")
+				case *actor.PID:
+					end(c, msg)
+				case string:
+					panic(msg)
+				}
+			})))
+			defer stop()
+			tellParent := func(msg any) {
+				system.Root.Send(system.NewLocalPID("top/child"), msg)
+				actorstest.Sleep(time.Second)
+			}
+			expect := func(pid *actor.PID, want error) {
+				t.Helper()
+				if err := system.Root.RequestFuture(pid, 1, time.Second).Wait(); !errors.Is(err, want) {
+					t.Errorf("%s: a request has %v, want %v", name, err, want)
+				}
+			}
+			actorstest.Sleep(time.Second)
+			first, second := system.NewLocalPID("top/child/pool"), system.NewLocalPID("top/child/pool")
+			expect(first, nil)
+			tellParent("restart")
+			expect(second, nil)
+			tellParent(first)
+			expect(first, actor.ErrDeadLetter)
+			expect(second, actor.ErrDeadLetter)
+			tellParent("restart")
+			expect(second, nil)
+			if _, err := system.Root.StopFuture(first).Result(); err != nil || w.living.Load() != 0 {
+				t.Errorf("%s: %d workers live after a stop by the first PID: %v", name, w.living.Load(), err)
+			}
+		})
+	}
+}
+
+func TestATouchWaitsForTheLastWorkerOfAPool(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		go func() { _, _ = process.StartWait(t.Context(), system.Root, router.NewRandomPool(3, w.slowly), "top") }()
+		time.Sleep(time.Millisecond)
+		if err := process.Touch(t.Context(), system, routerIn(system)); err != nil || w.living.Load() != 3 {
+			t.Errorf("%d workers live: %v", w.living.Load(), err)
+		}
+		actorstest.Sleep(time.Second)
+		system.Root.Stop(routerIn(system))
+	})
+}
+
+func TestALateRestartRevivesNoPool(t *testing.T) {
+	for way, spawn := range spawnWays() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			stop, _ := spawn(t, system, router.NewRandomPool(2, w.slowly))
+			actorstest.Sleep(time.Second)
+			pid := routerIn(system)
+			proc, _ := system.ProcessRegistry.Get(pid)
+			stop()
+			actorstest.Sleep(time.Second)
+			proc.SendSystemMessage(pid, &actor.Restart{})
+			actorstest.Sleep(time.Second)
+			if n := w.living.Load(); n != 0 {
+				t.Errorf("%s: %d workers live", way, n)
+			}
+		})
+	}
+}

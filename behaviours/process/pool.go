@@ -108,14 +108,13 @@ func (p *pool) PostUserMessage(envelope any) {
 	msg := actor.UnwrapEnvelopeMessage(envelope)
 	_, isTouch := msg.(*actor.Touch)
 	_, isPill := msg.(*actor.PoisonPill)
-	switch {
-	case p.running.Err() != nil:
-		refuseUnrouted(p.System, p.name, envelope)
+	switch isStopping := p.running.Err() != nil; {
+	case isStopping && (isTouch || isPill): // their senders watch for the end
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
 	case isPill:
 		p.poison()
-	case p.IsSpawned():
+	case p.IsSpawned() && !isStopping:
 		route(p.System, p.Proxy, p.name, envelope)
 	default:
 		refuseUnrouted(p.System, p.name, envelope)

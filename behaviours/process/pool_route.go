@@ -32,11 +32,9 @@ func route(system *actor.ActorSystem, router actor.Process, pid *actor.PID, enve
 }
 
 func refuseUnrouted(system *actor.ActorSystem, pid *actor.PID, envelope any) {
-	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
-	case *Request:
-		msg.Refuse(pid)
-	case *actor.Touch, *actor.PoisonPill: // their senders watch for the end
-	default:
-		system.DeadLetter.SendUserMessage(pid, envelope)
+	if call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*Request); isCall {
+		call.Refuse(pid)
+		return
 	}
+	system.DeadLetter.SendUserMessage(pid, envelope)
 }

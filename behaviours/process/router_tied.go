@@ -22,53 +22,58 @@ func WithTiedRouter() actor.PropsOption {
 
 // A tiedRouter is a router of WithTiedRouter. Unlike a pool, it keeps protoactor's rules: it restarts single workers, and Stop and Poison
 // block until they have ended.
+//
+// A PID remembers a router for ever, so a stopped router passes messages on to its namesake. After end, that goes for stops and watches too:
+// in protoactor the router would have outlasted its parent's restart.
 type tiedRouter struct {
 	*hostapi.Router
-	isEnding atomic.Bool // end was called
+	isStopped atomic.Bool // by a Stop or a Poison
+	isEnding  atomic.Bool // by end
 }
 
-// SendUserMessage routes a message. A PID remembers a router for ever, so after the end a message goes to the router that has the name by now.
+// successor returns the router that has the name after this one, or nil.
+func (r *tiedRouter) successor(steersLife bool) *tiedRouter {
+	if passesOn := r.isEnding.Load() || (r.isStopped.Load() && !steersLife); !passesOn {
+		return nil
+	}
+	holder, _ := r.System.ProcessRegistry.GetLocal(r.ID)
+	if next, _ := holder.(*tiedRouter); next != r {
+		return next
+	}
+	return nil
+}
+
+// SendUserMessage routes a message.
 func (r *tiedRouter) SendUserMessage(pid *actor.PID, envelope any) {
 	_, isPill := actor.UnwrapEnvelopeMessage(envelope).(*actor.PoisonPill)
-	switch {
+	switch next := r.successor(isPill); {
+	case next != nil:
+		next.SendUserMessage(pid, envelope)
 	case r.IsSpawned() && !r.isEnding.Load():
-		r.route(pid, envelope)
+		if isPill {
+			r.isStopped.Store(true)
+		}
+		route(r.System, r.Proxy, pid, envelope)
 	case isPill:
 		r.end(pid)
 	default:
-		r.passOn(pid, envelope)
-	}
-}
-
-func (r *tiedRouter) route(pid *actor.PID, envelope any) {
-	defer func() {
-		if r.isEnding.Load() && recover() != nil { // the end has taken the last worker
-			r.passOn(pid, envelope)
-		}
-	}()
-	r.Proxy.SendUserMessage(pid, envelope)
-}
-
-func (r *tiedRouter) passOn(pid *actor.PID, envelope any) {
-	holder, _ := r.System.ProcessRegistry.GetLocal(r.ID)
-	if next, isTied := holder.(*tiedRouter); isTied && next != r {
-		next.SendUserMessage(pid, envelope)
-	} else if call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*Request); isCall {
-		call.Refuse(pid)
-	} else {
-		r.System.DeadLetter.SendUserMessage(pid, envelope)
+		refuseUnrouted(r.System, pid, envelope)
 	}
 }
 
 // SendSystemMessage turns the parent's Stop into a real one.
 func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
+	if next := r.successor(true); next != nil {
+		next.SendSystemMessage(pid, msg)
+		return
+	}
 	switch msg.(type) {
 	case *actor.Stop:
 		r.end(pid)
 	case *actor.Watch, *actor.Unwatch:
 		r.Proxy.SendSystemMessage(pid, msg)
 	default:
-		if !r.isEnding.Load() {
+		if !r.isEnding.Load() && !r.isStopped.Load() { // a late Restart would revive the head
 			r.Head.SendSystemMessage(r.HeadPID, msg)
 		}
 	}
@@ -76,11 +81,15 @@ func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
 
 // Stop implements actor.Process.
 func (r *tiedRouter) Stop(pid *actor.PID) {
-	if r.IsSpawned() {
+	switch next := r.successor(true); {
+	case next != nil:
+		next.Stop(pid)
+	case r.IsSpawned():
+		r.isStopped.Store(true)
 		r.Proxy.Stop(pid)
-		return
+	default:
+		r.end(pid)
 	}
-	r.end(pid)
 }
 
 // end stops the router, and does not wait.
