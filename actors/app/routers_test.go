@@ -315,19 +315,27 @@ func TestATouchWaitsForTheLastWorkerOfAPool(t *testing.T) {
 
 func TestALateRestartRevivesNoPool(t *testing.T) {
 	for way, spawn := range spawnWays() {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var w crew
-			stop, _ := spawn(t, system, router.NewRandomPool(2, w.slowly))
-			actorstest.Sleep(time.Second)
-			pid := routerIn(system)
-			proc, _ := system.ProcessRegistry.Get(pid)
-			stop()
-			actorstest.Sleep(time.Second)
-			proc.SendSystemMessage(pid, &actor.Restart{})
-			actorstest.Sleep(time.Second)
-			if n := w.living.Load(); n != 0 {
-				t.Errorf("%s: %d workers live", way, n)
-			}
-		})
+		for _, endsWithParent := range []bool{true, false} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var w crew
+				stop, _ := spawn(t, system, router.NewRandomPool(2, w.slowly))
+				actorstest.Sleep(time.Second)
+				pid := routerIn(system)
+				proc, _ := system.ProcessRegistry.Get(pid)
+				if endsWithParent {
+					stop()
+				} else {
+					defer stop()
+					system.Root.Stop(pid)
+				}
+				actorstest.Sleep(time.Second)
+				before := w.living.Load() // a supervisor has spawned another pool
+				proc.SendSystemMessage(pid, &actor.Restart{})
+				actorstest.Sleep(time.Second)
+				if after := w.living.Load(); after != before || (endsWithParent && after != 0) {
+					t.Errorf("%s: %d workers live before the restart, and %d after it", way, before, after)
+				}
+			})
+		}
 	}
 }
