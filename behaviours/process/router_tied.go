@@ -27,13 +27,25 @@ func WithTiedRouter() actor.PropsOption {
 // in protoactor the router would have outlasted its parent's restart.
 type tiedRouter struct {
 	*hostapi.Router
-	isStopped atomic.Bool // by a Stop or a Poison
-	isEnding  atomic.Bool // by end
+	phase atomic.Int32 // a routerPhase
+}
+
+// A routerPhase changes once. A second stop would find the head stopping, take that for its end, and free the router's name too early.
+type routerPhase = int32
+
+const (
+	routerRuns    routerPhase = iota
+	routerStopped             // by a Stop or a Poison
+	routerEnding              // by end
+)
+
+func (r *tiedRouter) enter(phase routerPhase) (isFirst bool) {
+	return r.phase.CompareAndSwap(routerRuns, phase)
 }
 
 // successor returns the router that has the name after this one, or nil.
 func (r *tiedRouter) successor(steersLife bool) *tiedRouter {
-	if passesOn := r.isEnding.Load() || (r.isStopped.Load() && !steersLife); !passesOn {
+	if phase := r.phase.Load(); phase == routerRuns || (phase == routerStopped && steersLife) {
 		return nil
 	}
 	holder, _ := r.System.ProcessRegistry.GetLocal(r.ID)
@@ -49,13 +61,10 @@ func (r *tiedRouter) SendUserMessage(pid *actor.PID, envelope any) {
 	switch next := r.successor(isPill); {
 	case next != nil:
 		next.SendUserMessage(pid, envelope)
-	case r.IsSpawned() && !r.isEnding.Load():
-		if isPill {
-			r.isStopped.Store(true)
-		}
-		route(r.System, r.Proxy, pid, envelope)
 	case isPill:
-		r.end(pid)
+		r.stop(pid, func() { r.Proxy.SendUserMessage(pid, envelope) })
+	case r.IsSpawned() && r.phase.Load() != routerEnding:
+		route(r.System, r.Proxy, pid, envelope)
 	default:
 		refuseUnrouted(r.System, pid, envelope)
 	}
@@ -73,7 +82,7 @@ func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
 	case *actor.Watch, *actor.Unwatch:
 		r.Proxy.SendSystemMessage(pid, msg)
 	default:
-		if !r.isEnding.Load() && !r.isStopped.Load() { // a late Restart would revive the head
+		if r.phase.Load() == routerRuns { // a late Restart would revive the head
 			r.Head.SendSystemMessage(r.HeadPID, msg)
 		}
 	}
@@ -81,20 +90,25 @@ func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
 
 // Stop implements actor.Process.
 func (r *tiedRouter) Stop(pid *actor.PID) {
-	switch next := r.successor(true); {
-	case next != nil:
+	if next := r.successor(true); next != nil {
 		next.Stop(pid)
-	case r.IsSpawned():
-		r.isStopped.Store(true)
-		r.Proxy.Stop(pid)
-	default:
+		return
+	}
+	r.stop(pid, func() { r.Proxy.Stop(pid) })
+}
+
+// stop leaves the first stop to the proxy, if that is ready for it.
+func (r *tiedRouter) stop(pid *actor.PID, byProxy func()) {
+	if !r.IsSpawned() {
 		r.end(pid)
+	} else if r.enter(routerStopped) {
+		byProxy()
 	}
 }
 
 // end stops the router, and does not wait.
 func (r *tiedRouter) end(pid *actor.PID) {
-	if !r.isEnding.Swap(true) {
+	if r.enter(routerEnding) {
 		go r.stopAfterWorkers(pid)
 	}
 }
