@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -272,4 +273,199 @@ func TestASpawnThatFailsLeavesItsMailboxAlone(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// A semaphoreMailbox has room for four of the user's messages. Unlike actor.Bounded, it lets virtual time pass while a sender waits.
+type semaphoreMailbox struct {
+	actor.Mailbox
+	actor.MessageInvoker
+	places chan struct{}
+}
+
+func semaphore() actor.Mailbox {
+	return &semaphoreMailbox{Mailbox: actor.Unbounded()(), places: make(chan struct{}, 4)}
+}
+
+func (m *semaphoreMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispatcher) {
+	m.MessageInvoker = to
+	m.Mailbox.RegisterHandlers(m, d)
+}
+
+func (m *semaphoreMailbox) PostUserMessage(msg any) {
+	m.places <- struct{}{}
+	m.Mailbox.PostUserMessage(msg)
+}
+
+func (m *semaphoreMailbox) InvokeUserMessage(msg any) {
+	<-m.places
+	m.MessageInvoker.InvokeUserMessage(msg)
+}
+
+// A turnstile makes senders wait outside one of Proto.Actor's own mailboxes, while four of the user's messages are in it.
+type turnstile chan struct{}
+
+func (turnstile) MailboxStarted() {}
+func (turnstile) MailboxEmpty()   {}
+
+func (places turnstile) MessagePosted(msg any) {
+	if isUsers(msg) {
+		places <- struct{}{}
+	}
+}
+
+func (places turnstile) MessageReceived(msg any) {
+	if isUsers(msg) {
+		<-places
+	}
+}
+
+func isUsers(msg any) bool {
+	switch actor.UnwrapEnvelopeMessage(msg).(type) {
+	case int, *actor.Touch:
+		return true
+	}
+	return false
+}
+
+func boundedMailboxes() map[string]actor.PropsOption {
+	return map[string]actor.PropsOption{
+		"the user's":    actor.WithMailbox(semaphore),
+		"process":       process.WithMailbox(semaphore),
+		"Proto.Actor's": actor.WithMailbox(func() actor.Mailbox { return actor.Unbounded(make(turnstile, 4))() }),
+	}
+}
+
+// floodFirst sends the first actor of the Props a message, and then numbers, while it is being spawned.
+func floodFirst(flood *sync.WaitGroup, first any) actor.PropsOption {
+	var once sync.Once
+	return actor.WithOnInit(func(c actor.Context) {
+		once.Do(func() {
+			system, self := c.ActorSystem(), c.Self()
+			flood.Go(func() {
+				system.Root.Send(self, first)
+				for n := range 8 {
+					system.Root.Send(self, n)
+				}
+			})
+		})
+		time.Sleep(time.Millisecond)
+	})
+}
+
+func TestASupervisorDoesNotWaitAtItsChildsFullMailbox(t *testing.T) {
+	for kind, option := range boundedMailboxes() {
+		t.Run(kind, func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var flood sync.WaitGroup
+				child := actor.PropsFromFunc(func(c actor.Context) {
+					if msg, is := c.Message().(string); is {
+						time.Sleep(time.Second)
+						panic(msg)
+					}
+				}, option, floodFirst(&flood, "a bad message"))
+				slowly := actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc {
+					return func(s *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+						defer time.Sleep(time.Millisecond)
+						return next(s, id, props, parent)
+					}
+				})
+				_, err := process.StartWait(t.Context(), system.Root, supervisorAbove(child).Configure(slowly), "top")
+				if !strings.Contains(fmt.Sprint(err), "a bad message") {
+					t.Errorf("the start: %v", err)
+				}
+				flood.Wait()
+			})
+		})
+	}
+}
+
+func TestStartWaitKeepsItsDeadlineAtAFullMailbox(t *testing.T) {
+	for kind, option := range boundedMailboxes() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var flood sync.WaitGroup
+			began := time.Now()
+			_, err := process.StartWait(t.Context(), system.Root, actor.PropsFromFunc(func(c actor.Context) {
+				if _, starts := c.Message().(*actor.Started); starts {
+					time.Sleep(time.Hour)
+				}
+			}, option, floodFirst(&flood, 0)), "top")
+			if took := time.Since(began); !errors.Is(err, process.ErrTimeout) || took > time.Minute {
+				t.Errorf("%s: %v after %v", kind, err, took)
+			}
+			actorstest.Sleep(time.Hour)
+		})
+	}
+}
+
+func TestAMailboxKeepsItsBoundAfterAFloodedSpawn(t *testing.T) {
+	for kind, option := range boundedMailboxes() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var flood sync.WaitGroup
+			var handled atomic.Int64
+			pid := system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+				if _, is := c.Message().(int); is {
+					handled.Add(1)
+					time.Sleep(time.Second)
+				}
+			}, option, process.WithPrimedMailbox(), floodFirst(&flood, 0)))
+			for n := range 100 {
+				system.Root.Send(pid, n)
+			}
+			flood.Wait()
+			if waiting := 109 - handled.Load(); waiting > 5 {
+				t.Errorf("%s: %d messages wait", kind, waiting)
+			}
+			system.Root.Stop(pid)
+			actorstest.Sleep(time.Minute)
+		})
+	}
+}
+
+func TestASynchronousActorMayAnswerAnEarlyMessageWithOneToItself(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var latest atomic.Int64
+		defer system.Root.Stop(system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+			if n, is := c.Message().(int); is && n < 10 {
+				latest.Store(int64(n))
+				c.Send(c.Self(), n+1)
+			}
+		}, process.WithMailbox(wrapped), actor.WithDispatcher(actor.NewSynchronizedDispatcher(10)),
+			actor.WithOnInit(func(c actor.Context) { c.Send(c.Self(), 1) }))))
+		actorstest.Sleep(time.Second)
+		if n := latest.Load(); n != 9 {
+			t.Errorf("the actor has counted to %d", n)
+		}
+	})
+}
+
+// A sender that has found the actor just before its end fills the queue afterwards.
+func TestAPanicLeavesNoEmptyQueueSuspended(t *testing.T) {
+	for kind, option := range boundedMailboxes() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			stop, err := spawnWays()["supervised"](t, system, actor.PropsFromFunc(func(c actor.Context) {
+				if msg, is := c.Message().(string); is {
+					panic(msg)
+				}
+			}, option))
+			if err != nil {
+				t.Fatal(kind, err)
+			}
+			defer stop()
+			pid := system.NewLocalPID("top/child")
+			found, _ := system.ProcessRegistry.Get(pid)
+			system.Root.Send(pid, "a bad message")
+			actorstest.Sleep(time.Second)
+			var sent atomic.Int64
+			go func() {
+				for n := range 10 {
+					found.SendUserMessage(pid, n)
+					sent.Add(1)
+				}
+			}()
+			actorstest.Sleep(time.Second)
+			if n := sent.Load(); n != 10 {
+				t.Errorf("%s: the sender waits after %d messages", kind, n)
+			}
+		})
+	}
 }

@@ -98,7 +98,8 @@ func (a *treeActor) refuseSpawn(id string) (*actor.PID, error) {
 func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		c, _ := parent.(actor.ReceiverContext)
-		if a := treeActorOf(c); a != nil && !a.maySpawn() {
+		a := treeActorOf(c)
+		if a != nil && !a.maySpawn() {
 			return a.refuseSpawn(id)
 		}
 		form := g.takeForm(props)
@@ -115,6 +116,9 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		if !s.isSingle(pid) && g.addRouter(pid) && s.panicked != nil {
 			system.Root.Stop(pid)
 			panic(s.panicked) // in the parent, as for a single child
+		}
+		if a != nil && a.evicted.Load() { // a router reports its end to whichever actor has its parent's name
+			a.proc.SendSystemMessage(a.pid, &actor.Terminated{Who: pid})
 		}
 		if s.callee != nil {
 			g.route.leadTo(s.callee, pid)

@@ -25,14 +25,18 @@ func (topicBatch) GetAutoResponse(actor.Context) any { return "delivered" }
 
 // startTree starts an active instance.
 func startTree(system *actor.ActorSystem, instance, name string, props *actor.Props) (stop func(), err error) {
+	return startTreeUnder(1, system, instance, name, props)
+}
+
+func startTreeUnder(epoch uint64, system *actor.ActorSystem, instance, name string, props *actor.Props) (stop func(), err error) {
 	held := lease.New(func() time.Duration { return 0 }, time.Hour)
 	term := held.Extend(time.Now(), time.Now().Add(time.Hour))
-	ctx, leave := app.Enter(app.Entry{Instance: instance, Role: app.Active, Epoch: 1, Lease: held, Term: term, System: system})
+	ctx, leave := app.Enter(app.Entry{Instance: instance, Role: app.Active, Epoch: epoch, Lease: held, Term: term, System: system})
 	tree := app.Props(name, props)()
 	return func() {
 		leave()
 		_, _ = tree.Stop(ctx)
-	}, tree.Start(ctx, app.Start{Role: app.Active, Epoch: 1})
+	}, tree.Start(ctx, app.Start{Role: app.Active, Epoch: epoch})
 }
 
 func plainAbove(child *actor.Props) *actor.Props {

@@ -17,12 +17,13 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// A crew counts the workers of a pool. They echo numbers, and panic at a text.
+// A crew counts the workers of a pool. They echo numbers, sleep for a duration, call functions, and panic at a text.
 type crew struct{ living, handled atomic.Int64 }
 
 func (w *crew) Receive(c actor.Context) {
@@ -36,6 +37,10 @@ func (w *crew) Receive(c actor.Context) {
 		c.Respond(msg)
 	case string:
 		panic(msg)
+	case time.Duration:
+		time.Sleep(msg)
+	case func():
+		msg()
 	}
 }
 
@@ -337,5 +342,113 @@ func TestALateRestartRevivesNoPool(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestAParentGetsItsPoolBackThoughAStopMeetsItsRestart(t *testing.T) {
+	for name, end := range map[string]func(*actor.RootContext, *actor.PID){"stop": (*actor.RootContext).Stop, "poison": (*actor.RootContext).Poison} {
+		for _, after := range []time.Duration{100 * time.Millisecond, 300 * time.Millisecond} { // before and after the panic
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var w crew
+				stop, _ := startTree(system, "g/a", "top", plainAbove(actor.PropsFromFunc(func(c actor.Context) {
+					switch msg := c.Message().(type) {
+					case *actor.Started:
+						if _, err := c.SpawnNamed(router.NewRoundRobinPool(2, w.slowly), "pool"); err != nil {
+							t.Errorf("%s after %v: %v", name, after, err)
+						}
+					case string:
+						time.Sleep(200 * time.Millisecond)
+						panic(msg)
+					}
+				})))
+				defer stop()
+				actorstest.Sleep(time.Second)
+				pool := system.NewLocalPID("top/child/pool")
+				system.Root.Send(pool, time.Second)
+				system.Root.Send(system.NewLocalPID("top/child"), "restart")
+				time.Sleep(after)
+				end(system.Root, pool)
+				actorstest.Sleep(time.Minute)
+				if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); err != nil || w.living.Load() != 2 {
+					t.Errorf("%s after %v: %d workers live, and a request has %v", name, after, w.living.Load(), err)
+				}
+			})
+		}
+	}
+}
+
+func TestAFailedPoolWaitsForABusyWorkerButNotForEver(t *testing.T) {
+	const job = 10 * time.Minute
+	for _, way := range []string{"StartWait", "top of a tree"} {
+		for shutdown, wait := range map[time.Duration]time.Duration{0: 25 * time.Second, time.Minute: time.Minute, supervisor.Infinity: job} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var w crew
+				child := supervisor.Child{ID: "child", Props: router.NewRoundRobinPool(2, w.slowly), Shutdown: shutdown}
+				stop, _ := spawnWays()[way](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{child}}))
+				defer stop()
+				pool := routerIn(system)
+				expect := func(after time.Duration, want error, living int64) {
+					t.Helper()
+					actorstest.Sleep(after)
+					if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); !errors.Is(err, want) || w.living.Load() != living {
+						t.Errorf("%s, Shutdown %v: %d workers live, and a request has %v", way, shutdown, w.living.Load(), err)
+					}
+				}
+				system.Root.Send(pool, job)
+				actorstest.Sleep(time.Millisecond)
+				system.Root.Send(pool, "a bad message")
+				expect(wait-time.Second, actor.ErrDeadLetter, 1)
+				if wait < job {
+					expect(2*time.Second, nil, 3)
+				}
+				expect(job, nil, 2)
+			})
+		}
+	}
+}
+
+func TestAPoolRestartsThoughABroadcastWaitsAtItsFailedWorker(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly, actor.WithMailbox(semaphore)))
+		defer stop()
+		pool := routerIn(system)
+		system.Root.Send(pool, func() {
+			time.Sleep(time.Second)
+			panic("a bad message")
+		})
+		for n := range 10 {
+			system.Root.Send(pool, &router.BroadcastMessage{Message: n})
+		}
+		actorstest.Sleep(2 * time.Second)
+		if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestATreeThatHangsInAPoolsProducerEndsWhenThatReturns(t *testing.T) {
+	for name, above := range map[string]func(*actor.Props) *actor.Props{"plain": plainAbove, "supervisor": supervisorAbove} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			var hasHung atomic.Bool
+			top := plainAbove(above(router.NewRoundRobinPool(2, actor.WithProducer(func() actor.Actor {
+				if !hasHung.Swap(true) {
+					time.Sleep(10 * time.Minute)
+				}
+				return &w
+			}))))
+			stop, _ := startTree(system, "g/a", "top", top)
+			actorstest.Sleep(time.Second)
+			stop()
+			actorstest.Sleep(time.Minute)
+			during := len(app.Hangs(system))
+			stop, _ = startTreeUnder(2, system, "g/a", "top", top)
+			defer stop()
+			actorstest.Sleep(10 * time.Minute)
+			if after := app.Hangs(system); during != 1 || len(after) != 0 {
+				t.Errorf("%s: %d trees hang with the producer, and after it %v", name, during, after)
+			}
+		})
 	}
 }

@@ -24,7 +24,7 @@ func withOwnMailbox() actor.PropsOption {
 // queued when an actor stops.
 type mailbox struct {
 	hostapi.Primed
-	foreign    actor.Mailbox // a queue that is not ours, or nil
+	foreign    hostapi.Drainable // a queue that is not ours, or nil
 	dispatcher actor.Dispatcher
 	lanes      // unless foreign
 	actor.MessageInvoker

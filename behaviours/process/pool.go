@@ -23,6 +23,7 @@ import (
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool stops.
+//  5. After a failure, a supervisor's pool waits only so long for its other workers.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -35,7 +36,10 @@ type pool struct {
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
-	wasEmptied  bool // the latest change of workers was the end of the last one
+	waitLimit   time.Duration // how long a failed pool waits for its workers; zero is for ever
+	overdue     *time.Timer   // ends that wait
+	hasFailed   bool          // a worker has panicked
+	wasEmptied  bool          // the latest change of workers was the end of the last one
 	headEnded   bool
 	isOver      bool // the name is free
 }
@@ -84,6 +88,9 @@ func (p *pool) finish() {
 	p.mu.Lock()
 	watchers := p.watchers
 	p.watchers, p.isOver = nil, true
+	if p.overdue != nil {
+		p.overdue.Stop()
+	}
 	p.mu.Unlock()
 	for _, watcher := range watchers {
 		p.tellEnd(watcher)
@@ -209,43 +216,3 @@ func (*pool) Start() {}
 
 // UserMessageCount implements actor.Mailbox. Messages wait at the workers.
 func (*pool) UserMessageCount() int { return 0 }
-
-// A headTap stands before the head of a pool, and reads what the workers tell their parent.
-type headTap struct {
-	actor.Process
-	pool *pool
-}
-
-// SendSystemMessage keeps a worker's failure from the head, which would restart that worker alone.
-func (t *headTap) SendSystemMessage(pid *actor.PID, msg any) {
-	switch msg := msg.(type) {
-	case *actor.Failure:
-		t.pool.stopWith(reasonOf(msg.Reason))
-		return
-	case *actor.Terminated:
-		t.pool.workerEnded(msg.GetWho())
-	}
-	t.Process.SendSystemMessage(pid, msg)
-}
-
-func (p *pool) addWorker(worker *actor.PID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.workers[worker], p.wasEmptied = make(chan struct{}), false
-}
-
-func (p *pool) workerEnded(worker *actor.PID) {
-	p.mu.Lock()
-	ended, ours := p.workers[worker]
-	delete(p.workers, worker)
-	p.wasEmptied = p.wasEmptied || (ours && len(p.workers) == 0)
-	last := p.wasEmptied && p.pid != nil // during the spawn, more may follow
-	p.mu.Unlock()
-	if !ours {
-		return
-	}
-	if last {
-		p.stopWith(ErrUnknown)
-	}
-	close(ended)
-}

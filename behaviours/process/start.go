@@ -60,7 +60,7 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 // awaitStart waits for the first of two: the actor says itself that it has started, or the touch is answered. Plain
 // actors and later incarnations answer the touch, and an actor that has ended refuses it.
 func (p *plane) awaitStart(ctx context.Context, s *slot, m *message, pid *actor.PID) error {
-	m.to, m.envelope.Message = pid, &actor.Touch{}
+	m.to, m.envelope.Message = pid, hostapi.StartTouch
 	m.proc.SendUserMessage(pid, &m.envelope)
 	out, err := s.wait(ctx, m, countedCall{})
 	if err != nil {

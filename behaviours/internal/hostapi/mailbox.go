@@ -3,6 +3,7 @@ package hostapi
 import (
 	"reflect"
 	"sync"
+	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -21,6 +22,15 @@ func PrimeMailbox(props *actor.Props) {
 		return
 	}
 	*producer = func() actor.Mailbox { return &PrimedMailbox{Mailbox: unbounded(), isDefault: true} }
+}
+
+// StartTouch asks an actor whether it has started. Its sender does not wait for room in a primed mailbox: other senders may have filled that
+// already, and an actor that has panicked waits for its supervisor.
+var StartTouch = &actor.Touch{}
+
+func isStartTouch(envelope any) bool {
+	touch, _ := actor.UnwrapEnvelopeMessage(envelope).(*actor.Touch)
+	return touch == StartTouch
 }
 
 // Primed is embedded in a mailbox that can take messages before it has its handlers.
@@ -49,8 +59,9 @@ type PrimedMailbox struct {
 	first      heldRun
 	dispatcher actor.Dispatcher
 	primed     sync.Once
-	hasBegun   bool // the spawn has posted its Started
-	isDefault  bool
+	suspension
+	hasBegun  bool // the spawn has posted its Started
+	isDefault bool
 }
 
 // IsDefault reports whether the Props have chosen no mailbox.
@@ -66,7 +77,7 @@ func (m *PrimedMailbox) prime(invoker actor.MessageInvoker) {
 // RegisterHandlers implements actor.Mailbox.
 func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.Dispatcher) {
 	if !m.isDefault {
-		invoker = WithDrain(invoker, m.Mailbox)
+		invoker = WithDrain(invoker, m)
 	}
 	m.prime(invoker)
 	m.dispatcher = dispatcher
@@ -76,12 +87,17 @@ func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatche
 // PostUserMessage implements actor.Mailbox.
 func (m *PrimedMailbox) PostUserMessage(msg any) {
 	m.prime(nil)
+	if !m.isDefault && isStartTouch(msg) {
+		go m.Mailbox.PostUserMessage(msg)
+		return
+	}
 	m.Mailbox.PostUserMessage(msg)
 }
 
 // PostSystemMessage implements actor.Mailbox.
 func (m *PrimedMailbox) PostSystemMessage(msg any) {
 	m.prime(nil)
+	m.follow(msg)
 	if _, starts := msg.(*actor.Started); !starts || m.hasBegun {
 		m.Mailbox.PostSystemMessage(msg)
 		return
@@ -102,18 +118,38 @@ func (h *heldRun) Schedule(run func()) { h.run = run }
 // Throughput implements actor.Dispatcher. A mailbox asks for it only while it runs, and has the real dispatcher by then.
 func (*heldRun) Throughput() int { return 0 }
 
+// A Drainable is a mailbox that knows whether it is suspended.
+type Drainable interface {
+	actor.Mailbox
+	isSuspended() bool
+}
+
+// A suspension follows the system messages that suspend and resume a mailbox.
+type suspension struct{ suspended atomic.Bool }
+
+func (s *suspension) follow(msg any) {
+	switch msg.(type) {
+	case *actor.SuspendMailbox:
+		s.suspended.Store(true)
+	case *actor.ResumeMailbox:
+		s.suspended.Store(false)
+	}
+}
+
+func (s *suspension) isSuspended() bool { return s.suspended.Load() }
+
 // A drainer resumes the mailbox of an actor that has ended, which then drops its messages. A panic leaves the mailbox suspended, so a sender
 // would wait for ever at a bounded queue that is full.
 type drainer struct {
 	actor.MessageInvoker
-	mailbox  actor.Mailbox
+	mailbox  Drainable
 	registry *actor.ProcessRegistryValue
 	id       string
 	proc     actor.Process
 }
 
 // WithDrain returns an invoker that empties the mailbox when the actor has ended. That needs an invoker which is the actor's context.
-func WithDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.MessageInvoker {
+func WithDrain(invoker actor.MessageInvoker, mailbox Drainable) actor.MessageInvoker {
 	c, isContext := invoker.(actor.Context)
 	if !isContext {
 		return invoker
@@ -126,15 +162,7 @@ func WithDrain(invoker actor.MessageInvoker, mailbox actor.Mailbox) actor.Messag
 // InvokeSystemMessage implements actor.MessageInvoker.
 func (d *drainer) InvokeSystemMessage(msg any) {
 	d.MessageInvoker.InvokeSystemMessage(msg)
-	if holder, _ := d.registry.GetLocal(d.id); holder != d.proc && needsResume(d.mailbox) {
+	if holder, _ := d.registry.GetLocal(d.id); holder != d.proc && d.mailbox.isSuspended() {
 		d.mailbox.PostSystemMessage(&actor.ResumeMailbox{})
 	}
-}
-
-// needsResume spares a mailbox of an unknown type a needless message, for which it may have no room.
-func needsResume(mailbox actor.Mailbox) bool {
-	if g, isGate := mailbox.(*gate); isGate {
-		return g.isSuspended.Load()
-	}
-	return mailbox.UserMessageCount() > 0
 }

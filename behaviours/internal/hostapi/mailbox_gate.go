@@ -1,27 +1,28 @@
 package hostapi
 
 import (
+	"bytes"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
 // Gate primes a mailbox of any type, by holding early messages until Started is queued.
-func Gate(mailbox actor.Mailbox) actor.Mailbox { return &gate{Mailbox: mailbox} }
+func Gate(mailbox actor.Mailbox) Drainable { return &gate{Mailbox: mailbox} }
 
 // A gate assumes nothing of its mailbox: a post may block, or run the actor. So it posts nothing under its lock, and leaves the user's
 // messages to a goroutine, since a full queue must not block the parent.
 type gate struct {
 	Primed
 	actor.Mailbox
-	isOpen      atomic.Bool // all messages pass
-	isSuspended atomic.Bool
+	suspension
+	isOpen atomic.Bool // all messages pass
 
 	mu           sync.Mutex
-	hasStarted   bool // system messages pass
-	user, system []any
+	hasStarted   bool     // system messages pass
+	user, system []func() // each posts one held message
 }
 
 // RegisterHandlers implements actor.Mailbox.
@@ -36,41 +37,47 @@ func (g *gate) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.D
 
 // PostUserMessage implements actor.Mailbox.
 func (g *gate) PostUserMessage(msg any) {
+	if isStartTouch(msg) {
+		go g.postUser(msg)
+		return
+	}
+	g.postUser(msg)
+}
+
+func (g *gate) postUser(msg any) {
 	if g.isOpen.Load() || !g.holdUser(msg) {
 		g.Mailbox.PostUserMessage(msg)
 	}
 }
 
-// heldPerPause is the number of held messages for which a sender pauses one millisecond. That stands in for the bound of a full queue.
-// The sender cannot wait for room, because it may be the actor, run by passOn.
-const heldPerPause = 1024
-
+// holdUser puts a message behind the held ones. After the start, its sender waits until it is posted, and so meets the mailbox's own bound.
 func (g *gate) holdUser(msg any) (isHeld bool) {
+	posted := make(chan struct{})
 	g.mu.Lock()
-	isHeld = !g.isOpen.Load()
-	if isHeld {
-		g.user = append(g.user, msg)
+	if g.isOpen.Load() {
+		g.mu.Unlock()
+		return false
 	}
-	pauses, hasStarted := len(g.user)/heldPerPause, g.hasStarted
+	g.user = append(g.user, func() {
+		defer close(posted)
+		g.Mailbox.PostUserMessage(msg)
+	})
+	hasStarted := g.hasStarted
 	g.mu.Unlock()
-	if hasStarted {
-		time.Sleep(time.Duration(pauses) * time.Millisecond)
+	if hasStarted && !isRunByPassOn() {
+		<-posted
 	}
-	return isHeld
+	return true
 }
+
+// isRunByPassOn reports whether the caller is an actor that runs in its sender's goroutine, and whose sender is passOn. It would wait for itself.
+func isRunByPassOn() bool { return bytes.Contains(debug.Stack(), []byte("hostapi.(*gate).passOn(")) }
 
 // PostSystemMessage implements actor.Mailbox.
 func (g *gate) PostSystemMessage(msg any) {
-	switch msg.(type) {
-	case *actor.Started:
-		g.Mailbox.PostSystemMessage(msg)
-		return
-	case *actor.SuspendMailbox:
-		g.isSuspended.Store(true)
-	case *actor.ResumeMailbox:
-		g.isSuspended.Store(false)
-	}
-	if g.isOpen.Load() || !g.holdSystem(msg) {
+	g.follow(msg)
+	_, starts := msg.(*actor.Started)
+	if starts || g.isOpen.Load() || !g.holdSystem(msg) {
 		g.Mailbox.PostSystemMessage(msg)
 	}
 }
@@ -79,7 +86,7 @@ func (g *gate) holdSystem(msg any) (isHeld bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !g.hasStarted {
-		g.system = append(g.system, msg)
+		g.system = append(g.system, func() { g.Mailbox.PostSystemMessage(msg) })
 	}
 	return !g.hasStarted
 }
@@ -89,7 +96,7 @@ func (g *gate) Start() {
 	g.Mailbox.Start()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.passOn(&g.system, g.Mailbox.PostSystemMessage)
+	g.passOn(&g.system)
 	g.hasStarted = true
 	if len(g.user) == 0 {
 		g.isOpen.Store(true)
@@ -98,20 +105,20 @@ func (g *gate) Start() {
 	go func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.passOn(&g.user, g.Mailbox.PostUserMessage)
+		g.passOn(&g.user)
 		g.isOpen.Store(true)
 	}()
 }
 
 // passOn posts held messages until none is left. It needs the lock, and releases it for each post.
-func (g *gate) passOn(held *[]any, post func(any)) {
+func (g *gate) passOn(held *[]func()) {
 	for len(*held) > 0 {
-		msg := (*held)[0]
+		post := (*held)[0]
 		*held = (*held)[1:]
 		func() {
 			g.mu.Unlock()
 			defer g.mu.Lock()
-			post(msg)
+			post()
 		}()
 	}
 	*held = nil

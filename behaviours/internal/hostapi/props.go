@@ -15,12 +15,14 @@ var (
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 )
 
+var mailboxField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("mailbox")
+
 // MailboxOf returns the mailbox of an actor, and nil for any other process. A member checks that private field too.
 func MailboxOf(proc actor.Process) actor.Mailbox {
 	if _, isActor := proc.(*actor.ActorProcess); !isActor {
 		return nil
 	}
-	f := reflect.ValueOf(proc).Elem().FieldByName("mailbox")
+	f := reflect.ValueOf(proc).Elem().FieldByIndex(mailboxField.Index)
 	return *reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*actor.Mailbox)
 }
 

@@ -1,0 +1,84 @@
+package process
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+)
+
+// A headTap stands before the head of a pool, and reads what the workers tell their parent.
+type headTap struct {
+	actor.Process
+	pool *pool
+}
+
+// SendSystemMessage keeps a worker's failure from the head, which would restart that worker alone.
+func (t *headTap) SendSystemMessage(pid *actor.PID, msg any) {
+	switch msg := msg.(type) {
+	case *actor.Failure:
+		t.pool.workerFailed(msg)
+		return
+	case *actor.Terminated:
+		t.pool.workerEnded(msg.GetWho())
+	}
+	t.Process.SendSystemMessage(pid, msg)
+}
+
+func (p *pool) addWorker(worker *actor.PID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.workers[worker], p.wasEmptied = make(chan struct{}), false
+}
+
+func (p *pool) workerEnded(worker *actor.PID) {
+	p.mu.Lock()
+	ended, ours := p.workers[worker]
+	delete(p.workers, worker)
+	p.wasEmptied = p.wasEmptied || (ours && len(p.workers) == 0)
+	last := p.wasEmptied && p.pid != nil // during the spawn, more may follow
+	p.mu.Unlock()
+	if !ours {
+		return
+	}
+	if last {
+		p.stopWith(ErrUnknown)
+	}
+	close(ended)
+}
+
+func (p *pool) workerFailed(failure *actor.Failure) {
+	p.stopWith(reasonOf(failure.Reason))
+	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.hasFailed = true
+	p.startOverdue()
+}
+
+// LimitWait implements hostapi.Pool.
+func (p *pool) LimitWait(limit time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.waitLimit = limit
+	p.startOverdue()
+}
+
+// startOverdue is called with mu held. A worker may fail before the supervisor has set the limit.
+func (p *pool) startOverdue() {
+	isWaiting := p.hasFailed && !p.isOver
+	if isWaiting && p.waitLimit > 0 && p.overdue == nil {
+		p.overdue = time.AfterFunc(p.waitLimit, p.abandonWorkers)
+	}
+}
+
+// abandonWorkers lets the head end without its workers, so that the next pool gets the name. They stop after their present message.
+func (p *pool) abandonWorkers() {
+	for worker := range p.liveWorkers() {
+		p.System.Logger().Warn("a busy worker of a failed pool is abandoned", slog.String("actor", worker.GetId()))
+		if proc, exists := p.System.ProcessRegistry.Get(worker); exists {
+			p.plane.fire(proc, ErrKilled)
+		}
+		p.Head.SendSystemMessage(p.HeadPID, &actor.Terminated{Who: worker})
+	}
+}
