@@ -469,3 +469,28 @@ func TestAPanicLeavesNoEmptyQueueSuspended(t *testing.T) {
 		})
 	}
 }
+
+func TestASynchronousActorIsIdleAfterStartWait(t *testing.T) {
+	for kind, option := range boundedMailboxes() {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var handled atomic.Bool
+			lingers := actor.WithSenderMiddleware(func(next actor.SenderFunc) actor.SenderFunc {
+				return func(c actor.SenderContext, to *actor.PID, envelope *actor.MessageEnvelope) {
+					next(c, to, envelope) // the answer to the Touch
+					time.Sleep(time.Millisecond)
+				}
+			})
+			pid, err := process.StartWait(t.Context(), system.Root, actor.PropsFromFunc(func(c actor.Context) {
+				handled.Store(c.Message() == 1)
+			}, option, lingers, actor.WithDispatcher(actor.NewSynchronizedDispatcher(10))), "top")
+			if err != nil {
+				t.Fatal(kind, err)
+			}
+			system.Root.Send(pid, 1)
+			if !handled.Load() {
+				t.Errorf("%s: Send has returned before the actor's turn", kind)
+			}
+			actorstest.Sleep(time.Second)
+		})
+	}
+}

@@ -24,15 +24,6 @@ func PrimeMailbox(props *actor.Props) {
 	*producer = func() actor.Mailbox { return &PrimedMailbox{Mailbox: unbounded(), isDefault: true} }
 }
 
-// StartTouch asks an actor whether it has started. Its sender does not wait for room in a primed mailbox: other senders may have filled that
-// already, and an actor that has panicked waits for its supervisor.
-var StartTouch = &actor.Touch{}
-
-func isStartTouch(envelope any) bool {
-	touch, _ := actor.UnwrapEnvelopeMessage(envelope).(*actor.Touch)
-	return touch == StartTouch
-}
-
 // Primed is embedded in a mailbox that can take messages before it has its handlers.
 type Primed struct{}
 
@@ -88,7 +79,7 @@ func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatche
 func (m *PrimedMailbox) PostUserMessage(msg any) {
 	m.prime(nil)
 	if !m.isDefault && isStartTouch(msg) {
-		go m.Mailbox.PostUserMessage(msg)
+		postWithinLimit(m.Mailbox.PostUserMessage, msg)
 		return
 	}
 	m.Mailbox.PostUserMessage(msg)

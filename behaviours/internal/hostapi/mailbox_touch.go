@@ -1,0 +1,32 @@
+package hostapi
+
+import (
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+)
+
+// StartTouch asks an actor whether it has started. Its sender waits only briefly for room in a primed mailbox: other senders may have filled
+// that already, and an actor that has panicked waits for its supervisor.
+var StartTouch = &actor.Touch{}
+
+func isStartTouch(envelope any) bool {
+	touch, _ := actor.UnwrapEnvelopeMessage(envelope).(*actor.Touch)
+	return touch == StartTouch
+}
+
+// postLimit is ample for a mailbox that has room, on a busy processor too.
+const postLimit = 100 * time.Millisecond
+
+// postWithinLimit returns when the post has, or after postLimit. The post then goes on by itself.
+func postWithinLimit(post func(any), envelope any) {
+	posted := make(chan struct{})
+	go func() {
+		defer close(posted)
+		post(envelope)
+	}()
+	select {
+	case <-posted:
+	case <-time.After(postLimit):
+	}
+}
