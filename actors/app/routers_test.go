@@ -257,52 +257,49 @@ func TestARouterInPlaceOfAnActorStartsAndEndsWithItsParent(t *testing.T) {
 	}
 }
 
-func TestAKeptPIDOfAPlainParentsPoolOutlastsEveryEnd(t *testing.T) {
-	for name, end := range map[string]func(actor.Context, *actor.PID){
-		"stop":   actor.Context.Stop,
-		"poison": actor.Context.Poison,
-		"no workers": func(c actor.Context, pid *actor.PID) {
-			c.Send(pid, &router.BroadcastMessage{Message: &actor.PoisonPill{}})
-		},
-	} {
+// In Proto.Actor a router outlives its parent, so many parents stop their routers themselves.
+func TestAKeptPIDOutlastsAParentThatStopsItsPoolItself(t *testing.T) {
+	for name, end := range map[string]func(actor.Context, *actor.PID){"stop": actor.Context.Stop, "poison": actor.Context.Poison} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			var w crew
-			stop, _ := startTree(system, "g/a", "top", plainAbove(actor.PropsFromFunc(func(c actor.Context) {
-				switch msg := c.Message().(type) {
+			parent := actor.PropsFromFunc(func(c actor.Context) {
+				switch c.Message().(type) {
 				case *actor.Started:
 					_, _ = c.SpawnNamed(router.NewRoundRobinPool(2, w.slowly), "pool")
-				case *actor.PID:
-					end(c, msg)
-				case string:
-					panic(msg)
+				case *actor.Stopping:
+					end(c, system.NewLocalPID("top/pool"))
 				}
-			})))
-			defer stop()
-			tellParent := func(msg any) {
-				system.Root.Send(system.NewLocalPID("top/child"), msg)
-				actorstest.Sleep(time.Second)
-			}
-			expect := func(pid *actor.PID, want error) {
+			})
+			kept := system.NewLocalPID("top/pool")
+			expect := func(want error) {
 				t.Helper()
-				if err := system.Root.RequestFuture(pid, 1, time.Second).Wait(); !errors.Is(err, want) {
+				actorstest.Sleep(time.Second)
+				if err := system.Root.RequestFuture(kept, 1, time.Second).Wait(); !errors.Is(err, want) {
 					t.Errorf("%s: a request has %v, want %v", name, err, want)
 				}
 			}
-			actorstest.Sleep(time.Second)
-			first, second := system.NewLocalPID("top/child/pool"), system.NewLocalPID("top/child/pool")
-			expect(first, nil)
-			tellParent("restart")
-			expect(second, nil)
-			tellParent(first)
-			expect(first, actor.ErrDeadLetter)
-			expect(second, actor.ErrDeadLetter)
-			tellParent("restart")
-			expect(second, nil)
-			if _, err := system.Root.StopFuture(first).Result(); err != nil || w.living.Load() != 0 {
-				t.Errorf("%s: %d workers live after a stop by the first PID: %v", name, w.living.Load(), err)
+			stop, _ := startTree(system, "g/a", "top", parent)
+			expect(nil)
+			stop()
+			expect(actor.ErrDeadLetter)
+			stop, _ = startTree(system, "g/a", "top", parent)
+			defer stop()
+			expect(nil)
+			if _, err := system.Root.StopFuture(kept).Result(); err != nil || w.living.Load() != 0 {
+				t.Errorf("%s: %d workers live after a stop by the kept PID: %v", name, w.living.Load(), err)
 			}
 		})
 	}
+}
+
+func TestAPlainParentsPoolWithoutWorkersRefusesCalls(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		stop, _ := spawnWays()["child in a tree"](t, system, router.NewRoundRobinPool(0, new(crew).slowly))
+		defer stop()
+		if _, err := process.Call[any](t.Context(), system, routerIn(system), 1); !errors.Is(err, process.ErrNoProc) {
+			t.Error(err)
+		}
+	})
 }
 
 func TestATouchWaitsForTheLastWorkerOfAPool(t *testing.T) {

@@ -15,10 +15,15 @@ func sendTo(system *actor.ActorSystem, proc actor.Process, pid *actor.PID, envel
 	proc.SendUserMessage(pid, envelope)
 }
 
-// isRouter reports whether a process is the proxy of a router, with no pool in front of it.
+// isRouter reports whether a process is a router with no pool in front of it.
 func isRouter(proc actor.Process) bool {
-	_, isActor := proc.(*actor.ActorProcess) // the usual case needs no reflection
-	return !isActor && reflect.TypeOf(proc).String() == "*router.process"
+	switch proc.(type) {
+	case *actor.ActorProcess: // the usual case needs no reflection
+		return false
+	case *tiedRouter:
+		return true
+	}
+	return reflect.TypeOf(proc).String() == "*router.process"
 }
 
 // route gives a message to a router of protoactor. A router without routees panics in the sender, so the message is then refused.

@@ -20,32 +20,22 @@ func WithTiedRouter() actor.PropsOption {
 	}).Option
 }
 
-// A tiedRouter is a router of WithTiedRouter. Unlike a pool, it keeps protoactor's rules: it restarts single workers, and Stop and Poison
-// block until they have ended.
+// A tiedRouter is a router of WithTiedRouter. Unlike a pool, it keeps protoactor's rules: it restarts single workers, Stop and Poison
+// block until they have ended, and without routees it panics in the sender.
 //
-// A PID remembers a router for ever, so a stopped router passes messages on to its namesake. After end, that goes for stops and watches too:
-// in protoactor the router would have outlasted its parent's restart.
+// A PID remembers a router for ever, and in protoactor the router would have outlasted its parent's restart. So after end, the router passes
+// everything on to its namesake, and refuses messages while it has none.
 type tiedRouter struct {
 	*hostapi.Router
-	phase atomic.Int32 // a routerPhase
+	// isStopping is set by the first stop of any kind. A second one would find the head stopping, take that for the head's end, and free the
+	// router's name too early.
+	isStopping atomic.Bool
+	isEnding   atomic.Bool // end was called
 }
 
-// A routerPhase changes once. A second stop would find the head stopping, take that for its end, and free the router's name too early.
-type routerPhase = int32
-
-const (
-	routerRuns    routerPhase = iota
-	routerStopped             // by a Stop or a Poison
-	routerEnding              // by end
-)
-
-func (r *tiedRouter) enter(phase routerPhase) (isFirst bool) {
-	return r.phase.CompareAndSwap(routerRuns, phase)
-}
-
-// successor returns the router that has the name after this one, or nil.
-func (r *tiedRouter) successor(steersLife bool) *tiedRouter {
-	if phase := r.phase.Load(); phase == routerRuns || (phase == routerStopped && steersLife) {
+// successor returns the router that has the name after this one's end, or nil.
+func (r *tiedRouter) successor() *tiedRouter {
+	if !r.isEnding.Load() {
 		return nil
 	}
 	holder, _ := r.System.ProcessRegistry.GetLocal(r.ID)
@@ -58,21 +48,30 @@ func (r *tiedRouter) successor(steersLife bool) *tiedRouter {
 // SendUserMessage routes a message.
 func (r *tiedRouter) SendUserMessage(pid *actor.PID, envelope any) {
 	_, isPill := actor.UnwrapEnvelopeMessage(envelope).(*actor.PoisonPill)
-	switch next := r.successor(isPill); {
+	switch next := r.successor(); {
 	case next != nil:
 		next.SendUserMessage(pid, envelope)
 	case isPill:
 		r.stop(pid, func() { r.Proxy.SendUserMessage(pid, envelope) })
-	case r.IsSpawned() && r.phase.Load() != routerEnding:
-		route(r.System, r.Proxy, pid, envelope)
+	case r.IsSpawned() && !r.isEnding.Load():
+		r.route(pid, envelope)
 	default:
 		refuseUnrouted(r.System, pid, envelope)
 	}
 }
 
+func (r *tiedRouter) route(pid *actor.PID, envelope any) {
+	defer func() {
+		if r.isEnding.Load() && recover() != nil { // the end has taken the last worker
+			refuseUnrouted(r.System, pid, envelope)
+		}
+	}()
+	r.Proxy.SendUserMessage(pid, envelope)
+}
+
 // SendSystemMessage turns the parent's Stop into a real one.
 func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
-	if next := r.successor(true); next != nil {
+	if next := r.successor(); next != nil {
 		next.SendSystemMessage(pid, msg)
 		return
 	}
@@ -82,7 +81,7 @@ func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
 	case *actor.Watch, *actor.Unwatch:
 		r.Proxy.SendSystemMessage(pid, msg)
 	default:
-		if r.phase.Load() == routerRuns { // a late Restart would revive the head
+		if !r.isStopping.Load() { // a late Restart would revive the head
 			r.Head.SendSystemMessage(r.HeadPID, msg)
 		}
 	}
@@ -90,7 +89,7 @@ func (r *tiedRouter) SendSystemMessage(pid *actor.PID, msg any) {
 
 // Stop implements actor.Process.
 func (r *tiedRouter) Stop(pid *actor.PID) {
-	if next := r.successor(true); next != nil {
+	if next := r.successor(); next != nil {
 		next.Stop(pid)
 		return
 	}
@@ -101,14 +100,15 @@ func (r *tiedRouter) Stop(pid *actor.PID) {
 func (r *tiedRouter) stop(pid *actor.PID, byProxy func()) {
 	if !r.IsSpawned() {
 		r.end(pid)
-	} else if r.enter(routerStopped) {
+	} else if !r.isStopping.Swap(true) {
 		byProxy()
 	}
 }
 
 // end stops the router, and does not wait.
 func (r *tiedRouter) end(pid *actor.PID) {
-	if r.enter(routerEnding) {
+	r.isEnding.Store(true)
+	if !r.isStopping.Swap(true) {
 		go r.stopAfterWorkers(pid)
 	}
 }
