@@ -33,6 +33,9 @@ func (p *play) props(i int, system *actor.ActorSystem) (props *actor.Props) {
 			all = append(all, options[name](p))
 		}
 	}
+	if part.kind == server || part.kind == machine {
+		all = append(all, actor.WithReceiverMiddleware(p.pauseAtStop))
+	}
 	switch part.kind {
 	case plain, absent:
 		props = actor.PropsFromProducer(func() actor.Actor { return fresh() }, all...)
@@ -54,6 +57,17 @@ func (p *play) props(i int, system *actor.ActorSystem) (props *actor.Props) {
 		return app.TakesCalls(props)
 	}
 	return props
+}
+
+// pauseAtStop lets a behaviour's stop take a moment, as a plain puppet's does. After a panic it runs no callback there, so its Terminated
+// would race with the next message of the parent that has stopped it.
+func (p *play) pauseAtStop(next actor.ReceiverFunc) actor.ReceiverFunc {
+	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+		next(c, envelope)
+		if _, stops := envelope.Message.(*actor.Stopping); stops {
+			(&puppet{play: p, self: p.describe(c.Self())}).pause("stop")
+		}
+	}
 }
 
 func (p *play) supervision(i int) supervisor.Spec {
