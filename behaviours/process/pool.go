@@ -23,7 +23,7 @@ import (
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool stops.
-//  5. After a failure, a supervisor's pool waits only so long for its other workers.
+//  5. After a worker's failure, a supervised pool abandons the workers that outlast waitLimit.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -37,7 +37,7 @@ type pool struct {
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
 	waitLimit   time.Duration // how long a failed pool waits for its workers; zero is for ever
-	overdue     *time.Timer   // ends that wait
+	overdue     *time.Timer   // calls abandonWorkers after waitLimit
 	hasFailed   bool          // a worker has panicked
 	wasEmptied  bool          // the latest change of workers was the end of the last one
 	headEnded   bool

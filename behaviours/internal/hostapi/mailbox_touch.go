@@ -18,7 +18,7 @@ func isStartTouch(envelope any) bool {
 // postLimit is ample for a mailbox that has room, on a busy processor too.
 const postLimit = 100 * time.Millisecond
 
-// postWithinLimit returns when the post has, or after postLimit. The post then goes on by itself.
+// postWithinLimit waits up to postLimit for a post. A slower post goes on in the background.
 func postWithinLimit(post func(any), envelope any) {
 	posted := make(chan struct{})
 	go func() {
