@@ -1,7 +1,6 @@
 package active
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -30,8 +29,8 @@ type door struct {
 	target  atomic.Pointer[recipient] // nil until Open
 	handler atomic.Pointer[Handler]   // nil without Serve
 	isShut  atomic.Bool
-	// sentBack is that of the closedDoor which this door has replaced, or nil.
-	sentBack *sentBack
+	// replaced is the closedDoor that had this ID before, or nil. It takes what comes before Open.
+	replaced *closedDoor
 }
 
 // A recipient is the instance behind an open door.
@@ -59,9 +58,7 @@ func doorOf(system *actor.ActorSystem, id string) *door {
 	d, exists := proc.(*door)
 	if !exists {
 		d = &door{}
-		if closed, reopens := proc.(*closedDoor); reopens {
-			d.sentBack = closed.sentBack
-		}
+		d.replaced, _ = proc.(*closedDoor)
 		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d) // also in place of a closedDoor
 	}
 	return d
@@ -82,7 +79,10 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
 	}
 	d := doorOf(system, id)
-	target.closed.sentBack = cmp.Or(d.sentBack, &sentBack{})
+	target.closed.sentBack = &sentBack{}
+	if d.replaced != nil {
+		target.closed.sentBack = d.replaced.sentBack
+	}
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
@@ -90,7 +90,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		switch {
 		case target.departure.IsClosed():
 			closed.stand(longestMove)
-		case target.departure.Tree() != nil, target.departure.HasFailedToStart.Load():
+		case target.departure.Tree() != nil, target.departure.HasFailedToStart():
 			closed.stand(afterFailure)
 		default:
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
@@ -154,7 +154,7 @@ func (*Message) IgnoreDeadLetterLogging() {}
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
-	isClosed := m.target.departure.IsClosed() || m.target.departure.HasFailedToStart.Load()
+	isClosed := m.target.departure.SendsBack()
 	if isActive && !isClosed {
 		if call, is := msg.(*process.Request); is && !m.isServed {
 			m.target.departure.Admit(call.From)
@@ -188,11 +188,15 @@ func (d *door) SendUserMessage(me *actor.PID, envelope any) { d.SendRouted(me, e
 // SendRouted implements process.Routed.
 func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
+	if target == nil && d.replaced != nil {
+		d.replaced.SendRouted(me, envelope, router, number)
+		return
+	}
 	if target == nil || isPoison(msg) {
 		refuse(me, msg)
 		return
 	}
-	if target.departure.HasFailedToStart.Load() { // the door may not be shut yet, while the instance empties its mailbox
+	if target.departure.HasFailedToStart() { // the door may not be shut yet, while the instance empties its mailbox
 		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}
@@ -207,12 +211,15 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		return
 	}
 	stamp := departure.Stamp{Address: router, Number: number}
-	if d.sentBack != nil && d.sentBack.wouldOvertake(stamp) {
+	if d.replaced != nil && d.replaced.sentBack.wouldOvertake(stamp) {
 		target.closed.returns(envelope, stamp)
 		return
 	}
-	if !target.departure.TakeShortcut(envelope, stamp) {
+	toInstance := func() {
 		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp})
+	}
+	if !target.departure.TakeShortcut(envelope, stamp) && !target.departure.Relay(toInstance) {
+		target.closed.SendRouted(me, envelope, router, number)
 	}
 }
 

@@ -315,7 +315,10 @@ func (r *router) doorProcess() (_ actor.Process, lives bool) {
 	}
 	r.near = nil
 	proc, lives := r.target.system.ProcessRegistry.Get(r.door)
-	if d, is := proc.(*door); is && d.target.Load() != nil {
+	if d, is := proc.(*door); is {
+		if d.target.Load() == nil { // the door is registered, but not open yet
+			return nil, false
+		}
 		r.near = d
 	}
 	return proc, lives

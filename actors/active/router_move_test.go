@@ -141,11 +141,13 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 		active.Open(there, "unused/app", 1, role, instance)()
 		lingers("without routers", &active.Routers{}, there, 0)
 
-		shut := active.Open(there, "till/app", 1, role, instance)
+		leaving = &departure.Departure{}
+		shut := active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		here.Root.Send(router, wrapperspb.Int64(1))
 		lingers("with an empty router", routers, here, 0)
+		leaving.Close()
 		shut()
 		lingers("with a router on another member", &active.Routers{}, there, time.Second)
 		here.Root.Send(router, wrapperspb.Int64(2))
@@ -264,7 +266,7 @@ func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
 				switch msg := ctx.Message().(type) {
 				case time.Duration:
 					time.Sleep(msg)
-					failing.HasFailedToStart.Store(true)
+					failing.FailStart()
 					ctx.Send(ctx.Self(), "done")
 				case *active.Message:
 					time.Sleep(each)

@@ -192,7 +192,7 @@ func (h *shell) kill(ctx actor.Context) {
 		return
 	}
 	starter.isDiscarded.Store(true)
-	h.role.departure.HasFailedToStart.Store(true)
+	h.role.departure.FailStart()
 	h.role.leave()
 	ctx.Poison(h.inst)
 }

@@ -156,7 +156,7 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		return i.app.Start(msg.ctx, msg.start)
 	})
 	if err != nil || msg.ctx.Err() != nil {
-		departure.Of(msg.ctx).HasFailedToStart.Store(true)
+		departure.Of(msg.ctx).FailStart()
 	}
 	if err != nil {
 		c.Send(c.Self(), startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})

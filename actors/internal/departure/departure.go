@@ -41,12 +41,11 @@ type Tree interface {
 
 // A Departure belongs to one app.Context. It is safe for concurrent use.
 type Departure struct {
-	closedAt atomic.Pointer[time.Time] // nil before Close
+	closedAt         atomic.Pointer[time.Time] // nil before Close
+	hasFailedToStart atomic.Bool
 
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
 	IsOrderly atomic.Bool
-	// HasFailedToStart is set if the start has failed or outlasted its role, before the instance looks at the messages that have waited.
-	HasFailedToStart atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
 	IsPatient bool
 	// Overtime is the time.Duration for which a stop has waited for the functions of Go. The actors get it on top of the stop timeout,
@@ -59,6 +58,7 @@ type Departure struct {
 
 	hasShortcut atomic.Bool
 	inMailbox   atomic.Int32 // the door's messages that the instance has yet to pass on
+	relaying    sync.RWMutex // read-locked during Relay, so that Close and FailStart wait for a message under way
 
 	calls []process.From // the calls that have passed the door, and may lack their answers
 	mu    sync.Mutex     // guards calls; last, so that senders do not write the cache line of closedAt
@@ -77,8 +77,23 @@ func Of(role any) *Departure {
 	return &Departure{}
 }
 
-// Close begins a planned stop.
+// FailStart says that the start has failed or outlasted its role. What the instance is sent afterwards comes behind all of the door's messages.
+func (d *Departure) FailStart() {
+	d.relaying.Lock()
+	defer d.relaying.Unlock()
+	d.hasFailedToStart.Store(true)
+}
+
+// HasFailedToStart reports whether FailStart was called.
+func (d *Departure) HasFailedToStart() bool { return d.hasFailedToStart.Load() }
+
+// SendsBack reports whether messages go back to their routers, because of a planned stop or a failed start.
+func (d *Departure) SendsBack() bool { return d.IsClosed() || d.HasFailedToStart() }
+
+// Close begins a planned stop. What the instance is sent afterwards comes behind all of the door's messages.
 func (d *Departure) Close() {
+	d.relaying.Lock()
+	defer d.relaying.Unlock()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.closedAt.Store(new(time.Now()))

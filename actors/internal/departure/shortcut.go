@@ -9,14 +9,22 @@ import (
 // AllowShortcut lets messages go from the door straight to the tree. The instance calls it after its start, if it would only pass them on.
 func (d *Departure) AllowShortcut() { d.hasShortcut.Store(true) }
 
-// TakeShortcut gives a message to the tree, unless it would overtake one in the instance's mailbox. After false, the caller sends the message
-// to the instance, which calls Relayed for it.
+// TakeShortcut gives a message to the tree, unless it would overtake one in the instance's mailbox. After false, the caller tries Relay.
 func (d *Departure) TakeShortcut(envelope any, stamp Stamp) bool {
-	if d.hasShortcut.Load() && d.inMailbox.Load() == 0 && d.post(envelope, stamp) {
-		return true
+	return d.hasShortcut.Load() && d.inMailbox.Load() == 0 && d.post(envelope, stamp)
+}
+
+// Relay calls send, which gives a message to the instance, and the instance calls Relayed for it. Relay returns false instead if the message
+// has to go back, since the instance might end before it comes to the message.
+func (d *Departure) Relay(send func()) bool {
+	d.relaying.RLock()
+	defer d.relaying.RUnlock()
+	if d.SendsBack() {
+		return false
 	}
 	d.inMailbox.Add(1)
-	return false
+	send()
+	return true
 }
 
 // Relayed says that the instance is done with a message that has not taken the shortcut.

@@ -1,0 +1,104 @@
+package active_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+)
+
+// endings are the events after which an instance may stop without another look at its mailbox.
+var endings = map[string]func(*departure.Departure){"a planned stop": (*departure.Departure).Close, "a failed start": (*departure.Departure).FailStart}
+
+// A postHook stands in for an instance or a router.
+type postHook struct {
+	actor.Process
+	posted func()
+}
+
+func (h postHook) SendUserMessage(*actor.PID, any) { h.posted() }
+
+func hookAt(system *actor.ActorSystem, id string, posted func()) *actor.PID {
+	pid, _ := system.ProcessRegistry.Add(postHook{posted: posted}, id)
+	return pid
+}
+
+// sendAsRouter gives a router's first message to the door of epoch 1.
+func sendAsRouter(system *actor.ActorSystem) {
+	door := system.NewLocalPID(active.ID("till/app", 1))
+	proc, _ := system.ProcessRegistry.Get(door)
+	proc.(process.Routed).SendRouted(door, "hello", system.Address(), 1)
+}
+
+func TestTheEndOfARoleWaitsForAMessageThatHasPassedTheDoor(t *testing.T) {
+	for name, end := range endings {
+		system, leaving, ended := actorstest.System(), &departure.Departure{}, make(chan struct{})
+		instance := hookAt(system, "instance", func() {
+			go func() {
+				end(leaving)
+				close(ended)
+			}()
+			select {
+			case <-ended:
+				t.Errorf("%s has overtaken the message", name)
+			case <-time.After(50 * time.Millisecond):
+			}
+		})
+		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
+		sendAsRouter(system)
+		<-ended
+	}
+}
+
+func TestAMessageGoesBackFromADoorThatIsNotShutYet(t *testing.T) {
+	for name, end := range endings {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var reached []string
+			hookAt(system, departure.RouterID("till/app"), func() { reached = append(reached, "router") })
+			instance := hookAt(system, "instance", func() { reached = append(reached, "instance") })
+			leaving := &departure.Departure{}
+			active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
+			end(leaving)
+			if sendAsRouter(system); !slices.Equal(reached, []string{"router"}) {
+				t.Errorf("after %s, the message has reached %v", name, reached)
+			}
+		})
+	}
+}
+
+func TestAMessageGoesBackFromADoorThatIsBeingOpenedAgain(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		defer active.RemoveClosedDoors(system)
+		returned := 0
+		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
+		failed := &departure.Departure{}
+		failed.FailStart()
+		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failed)}, hookAt(system, "instance", func() {}))()
+		defer active.Serve(system, "till/app", 1, direct("handler"))()
+		if sendAsRouter(system); returned != 1 {
+			t.Errorf("the message has gone back %d times", returned)
+		}
+	})
+}
+
+func TestARouterKeepsAMessageWhileTheDoorIsBeingOpened(t *testing.T) {
+	on(t, func(t *testing.T, c *cluster, _ *active.Target) {
+		routers := &active.Routers{}
+		defer routers.Close()
+		defer active.Serve(c.system, "till/app", 1, direct("handler"))()
+		c.choose(&activation{epoch: 1})
+		c.system.Root.Send(active.New(c.system, "till/app", c, routers).Router(), "hello")
+		arrived := make(chan any, 1)
+		c.receive(1, func(sent any) { arrived <- sent })
+		if actorstest.Sleep(time.Second); len(arrived) != 1 {
+			t.Error("the message is lost")
+		}
+	})
+}
