@@ -47,7 +47,7 @@ func TestACheckByCommandRunsAsTheProcessDoes(t *testing.T) {
 func TestACheckByCommandThatHangsIsEndedWithAllItStarted(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "pids")
 	script := `trap "" TERM; sleep 1000 & echo $$ $! > ` + file + `; wait`
-	got := ask(t, osproc.Check{Command: []string{"sh", "-c", script}}, 500*time.Millisecond)
+	got := ask(t, osproc.Check{Command: []string{"sh", "-c", script}}, 10*time.Second) // guard and shell must start in that time, on a busy machine too
 	if got != "osproc: sh has not ended: context deadline exceeded" {
 		t.Error(got)
 	}
