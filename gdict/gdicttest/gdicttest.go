@@ -85,6 +85,7 @@ func Run(bounds ...gdict.Option) (m *Member, stop func() error, err error) {
 	stop = func() error {
 		err := system.Root.StopFuture(pid).Wait()
 		system.Shutdown()
+		time.Sleep(time.Microsecond) // the throttle of dead letters must end before a test in virtual time does
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
