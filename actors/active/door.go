@@ -1,6 +1,7 @@
 package active
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"strconv"
@@ -23,8 +24,8 @@ func ID(instance string, epoch uint64) string {
 // A Role says whether it is held at this instant. *app.Context is one.
 type Role interface{ Active() bool }
 
-// A door is the process behind an ID. It keeps nothing: the mailbox of the instance has the messages. Open and Serve may come in
-// either order, and the first one registers the door.
+// A door is the process behind an ID. The mailbox of the instance has its messages. Open and Serve may come in either order, and the
+// first one registers the door.
 type door struct {
 	target  atomic.Pointer[recipient] // nil until Open
 	handler atomic.Pointer[Handler]   // nil without Serve
@@ -42,6 +43,7 @@ type recipient struct {
 
 	departure *departure.Departure
 	closed    closedDoor
+	lobby     lobby
 }
 
 var (
@@ -86,6 +88,9 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
+		if target.departure.IsStarting.Load() {
+			target.departure.FailStart() // so nothing enters the lobby any more
+		}
 		closed := target.closed // a copy, which does not keep the instance in memory
 		switch {
 		case target.departure.IsClosed():
@@ -94,6 +99,9 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 			closed.stand(afterFailure)
 		default:
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
+		}
+		for _, m := range target.lobby.close() { // last, so that a router's knock finds no open door
+			m.sendBack()
 		}
 	}
 }
@@ -143,19 +151,24 @@ type Message struct {
 	door     *actor.PID
 	envelope any
 	stamp    departure.Stamp
-	isServed bool // the door has a Handler, which sees to its open calls at a stop
+	inLobby  *list.Element // nil unless it came during the start
+	isServed bool          // the door has a Handler, which sees to its open calls at a stop
 }
 
 // IgnoreDeadLetterLogging keeps protoactor quiet: it is no fault that a role ends.
 func (*Message) IgnoreDeadLetterLogging() {}
 
-// Take returns what was sent, or false if the role has ended since or its start has failed. It has then refused the message, so that a caller
+// Take returns what was sent, or false if the role has ended since or its start has failed. The message is then refused, so that a caller
 // can ask the next activation.
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
 	isClosed := m.target.departure.SendsBack()
-	if isActive && !isClosed {
+	mayHandle := isActive && !isClosed
+	if m.inLobby != nil && (!mayHandle || !m.target.lobby.take(m)) {
+		return nil, false // the message goes back when the door is shut
+	}
+	if mayHandle {
 		if call, is := msg.(*process.Request); is && !m.isServed {
 			m.target.departure.Admit(call.From)
 		}
@@ -164,10 +177,19 @@ func (m *Message) Take() (msg any, ok bool) {
 		}
 		return msg, true
 	}
-	if !isClosed || !m.target.closed.returns(m.envelope, m.stamp) {
+	if isClosed {
+		m.sendBack()
+	} else {
 		refuse(m.door, msg)
 	}
 	return nil, false
+}
+
+// sendBack returns the message to its router, or else refuses it.
+func (m *Message) sendBack() {
+	if !m.target.closed.returns(m.envelope, m.stamp) {
+		refuse(m.door, actor.UnwrapEnvelopeMessage(m.envelope))
+	}
 }
 
 // Done says that the receiver has handled the message, or passed it on. Programs have no use for it.
@@ -196,7 +218,7 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		refuse(me, msg)
 		return
 	}
-	if target.departure.HasFailedToStart() { // the door may not be shut yet, while the instance empties its mailbox
+	if target.departure.HasFailedToStart() { // the door may not be shut yet
 		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}
@@ -216,7 +238,11 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		return
 	}
 	toInstance := func() {
-		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp})
+		m := &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp}
+		if target.departure.IsStarting.Load() {
+			target.lobby.add(m)
+		}
+		target.proc.SendUserMessage(target.to, m)
 	}
 	if !target.departure.TakeShortcut(envelope, stamp) && !target.departure.Relay(toInstance) {
 		target.closed.SendRouted(me, envelope, router, number)

@@ -102,3 +102,62 @@ func TestARouterKeepsAMessageWhileTheDoorIsBeingOpened(t *testing.T) {
 		}
 	})
 }
+
+func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
+	type scene struct {
+		take, shut, endRole func()
+		leaving             *departure.Departure
+	}
+	for name, c := range map[string]struct {
+		play func(scene)
+		want string
+	}{
+		"taken, then shut":          {func(s scene) { s.take(); s.shut() }, "instance"},
+		"never taken":               {func(s scene) { s.shut() }, "router"},
+		"shut, then taken":          {func(s scene) { s.shut(); s.take() }, "router"},
+		"taken after the role ends": {func(s scene) { s.endRole(); s.take(); s.shut() }, "router"},
+		"shut after the start":      {func(s scene) { s.leaving.IsStarting.Store(false); s.shut(); s.take() }, "router"},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			defer active.RemoveClosedDoors(system)
+			var reached []string
+			var msg *active.Message
+			hookAt(system, departure.RouterID("till/app"), func() { reached = append(reached, "router") })
+			instance := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) { msg, _ = ctx.Message().(*active.Message) }))
+			leaving := &departure.Departure{}
+			leaving.IsStarting.Store(true)
+			held := endingRole{context.WithValue(t.Context(), departure.Key{}, leaving), &role{}}
+			shut := active.Open(system, "till/app", 1, held, instance)
+			sendAsRouter(system)
+			actorstest.Sleep(time.Millisecond)
+			take := func() {
+				if _, ok := msg.Take(); ok {
+					reached = append(reached, "instance")
+				}
+			}
+			if c.play(scene{take, shut, func() { held.Store(true) }, leaving}); !slices.Equal(reached, []string{c.want}) {
+				t.Errorf("%s: the message has reached %v", name, reached)
+			}
+		})
+	}
+}
+
+// An endingRole has a departure, and is held until it is set.
+type endingRole struct {
+	context.Context
+	*role
+}
+
+func TestADoorThatIsShutDuringAStartSendsLaterMessagesBack(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		defer active.RemoveClosedDoors(system)
+		returned := 0
+		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
+		leaving := &departure.Departure{}
+		leaving.IsStarting.Store(true)
+		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(system, "instance", func() {}))()
+		if sendAsRouter(system); returned != 1 {
+			t.Errorf("the message has gone back %d times", returned)
+		}
+	})
+}

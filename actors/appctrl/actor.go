@@ -183,20 +183,6 @@ func (h *shell) terminate(error) {
 	}
 }
 
-// kill ends the role and the instance. An instance that is starting gets a poison, so that it first sends its mailbox back to the routers.
-func (h *shell) kill(ctx actor.Context) {
-	starter := h.latest.Load()
-	if h.told != Starting || h.role.departure == nil || starter == nil {
-		h.role.leave()
-		ctx.Stop(h.inst)
-		return
-	}
-	starter.isDiscarded.Store(true)
-	h.role.departure.FailStart()
-	h.role.leave()
-	ctx.Poison(h.inst)
-}
-
 func (h *shell) perform(ctx actor.Context, effect effect) {
 	switch fx := effect.(type) {
 	case spawnInstance:
@@ -206,6 +192,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		entry, leave := app.Enter(h.entry(ctx, fx))
 		h.role = heldRole{departure: departure.Of(entry), epoch: fx.Start.Epoch, end: leave}
 		h.role.departure.IsPatient = h.cfg.Limits.Patient
+		h.role.departure.IsStarting.Store(true)
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
 			h.role.shut = active.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
@@ -226,7 +213,8 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case follow:
 		ctx.Send(h.inst, &fx)
 	case killInstance:
-		h.kill(ctx)
+		h.role.leave()
+		ctx.Stop(h.inst)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
 			found := app.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
 			time.AfterFunc(hangGrace, func() { h.noteHang(killed, found) })
@@ -240,6 +228,9 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.disarm()
 		h.disarm = func() {} // what it held is free
 	case tellReport:
+		if fx.Report.Phase == Running && h.role.departure != nil {
+			h.role.departure.IsStarting.Store(false)
+		}
 		h.tell(fx.Report)
 		h.waits, h.ticket = fx.Report.Waits, fx.Report.Ticket
 		h.takeTurnUnasked(ctx)

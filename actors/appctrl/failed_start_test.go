@@ -160,3 +160,83 @@ func TestAPromotionThatHasTimedOutInTheMailboxNeverBegins(t *testing.T) {
 		}
 	}, func(c *appctrl.Config) { c.Limits.StartTimeout, c.Limits.MaxRestarts = 10*time.Second, 0 })
 }
+
+// A phased application calls a function in each phase of its start.
+type phased struct {
+	*play
+	phase func(*app.Context)
+}
+
+func (p phased) Phase(role *app.Context, _ string, _ app.Start) error {
+	p.phase(role)
+	return nil
+}
+
+func TestMessagesDoNotWaitForTheEndOfAStartThatIsGivenUp(t *testing.T) {
+	const sent = 50
+	var inOrder, handled atomic.Int64
+	handle := func(n int) {
+		handled.Add(1)
+		inOrder.CompareAndSwap(int64(n), int64(n)+1)
+	}
+	for _, overrun := range []time.Duration{20 * time.Millisecond, 2 * time.Minute} {
+		var hangs atomic.Bool
+		hang := func(role *app.Context) {
+			if hangs.Swap(false) {
+				<-role.Done()
+				time.Sleep(overrun)
+			}
+		}
+		receive := func(_ *app.Context, msg any) { handle(msg.(int)) }
+		plain := &play{receive: receive, start: func(role *app.Context, _ app.Start) error {
+			hang(role)
+			return role.Err()
+		}}
+		tree := actor.PropsFromFunc(func(ctx actor.Context) {
+			switch msg := ctx.Message().(type) {
+			case int:
+				handle(msg)
+			case *actor.Started:
+				hang(app.From(ctx))
+			}
+		})
+		kinds := map[string]func() app.App{
+			"top": app.Props("", tree), "plain": plain.instance, "phase": func() app.App { return phased{&play{receive: receive}, hang} },
+		}
+		for kind, newApp := range kinds {
+			t.Run(fmt.Sprint(kind, " ", overrun), func(t *testing.T) {
+				inOrder.Store(0)
+				handled.Store(0)
+				hangs.Store(true)
+				var controller *stage
+				onStage(t, func(*stage) app.App { return newApp() }, func(t *testing.T, s *stage) {
+					controller = s
+					source := moving{fixed{address: s.system.Address()}, new(atomic.Uint64)}
+					to := active.New(s.system, "pair/switch", source, &active.Routers{}).Router()
+					for n := range sent {
+						switch n {
+						case 0:
+							source.present.Store(3)
+							s.tell(s.active(3))
+						case sent / 2:
+							time.Sleep(10*time.Second + time.Millisecond)
+							source.present.Store(4)
+							s.tell(s.active(4))
+						}
+						s.system.Root.Send(to, n)
+					}
+					if time.Sleep(5 * time.Minute); handled.Load() != sent || inOrder.Load() != sent {
+						t.Errorf("%d messages were handled, %d in order:\n%s", handled.Load(), inOrder.Load(), s.reported())
+					}
+				}, func(c *appctrl.Config) {
+					c.Limits.StartTimeout, c.Limits.MaxRestarts, c.Limits.Phases = 10*time.Second, 0, []string{"warm"}
+					note := c.Report
+					c.Report = func(r appctrl.Report) {
+						note(r)
+						controller.system.Root.Send(controller.pid, appctrl.Proceed{Gen: r.Gen, Step: r.Step})
+					}
+				})
+			})
+		}
+	}
+}

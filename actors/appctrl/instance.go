@@ -71,8 +71,6 @@ type instance struct {
 	ended   atomic.Bool
 	watch   *health.Watch // of the role that is entered
 
-	isDiscarded atomic.Bool // a poison is on its way, and the application gets nothing before it
-
 	stopwatch *stopwatch // nil until something is timed
 }
 
@@ -81,17 +79,12 @@ func (*instance) AnswersCalls() {}
 
 // Receive runs one order, or passes one message to the application.
 func (i *instance) Receive(c actor.Context) {
-	if i.isDiscarded.Load() && !outlastsDiscard(c.Message()) {
-		return
-	}
 	switch msg := c.Message().(type) {
 	case *origin:
 		i.origin = *msg
 		i.latest.Store(i)
 	case *enter:
 		i.enter(c, msg)
-	case startFailed: // the messages that waited for the start have gone back, so the controller may stop this actor
-		c.Send(i.control, msg)
 	case *pass:
 		i.pass(c, msg)
 	case *adopt:
@@ -132,14 +125,6 @@ func (i *instance) Receive(c actor.Context) {
 	runtime.KeepAlive(i) // so that a stack shows the receiver
 }
 
-func outlastsDiscard(msg any) bool {
-	switch msg.(type) {
-	case *active.Message, *actor.Stopping, *actor.Stopped:
-		return true
-	}
-	return false
-}
-
 func (i *instance) enter(c actor.Context, msg *enter) {
 	i.watch.End()
 	if i.ctx != nil {
@@ -155,11 +140,9 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		}
 		return i.app.Start(msg.ctx, msg.start)
 	})
-	if err != nil || msg.ctx.Err() != nil {
-		departure.Of(msg.ctx).FailStart()
-	}
 	if err != nil {
-		c.Send(c.Self(), startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
+		departure.Of(msg.ctx).FailStart()
+		c.Send(i.control, startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
 	}
 	i.entered, i.serves = true, true

@@ -44,6 +44,8 @@ type Departure struct {
 	closedAt         atomic.Pointer[time.Time] // nil before Close
 	hasFailedToStart atomic.Bool
 
+	// IsStarting is set from the entry into the role until the start has passed all its phases. A role that ends meanwhile has failed to start.
+	IsStarting atomic.Bool
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
 	IsOrderly atomic.Bool
 	// IsPatient is appctrl.Limits.Patient. It is set before the role is used.
@@ -77,7 +79,7 @@ func Of(role any) *Departure {
 	return &Departure{}
 }
 
-// FailStart says that the start has failed or outlasted its role. What the instance is sent afterwards comes behind all of the door's messages.
+// FailStart says that the start has failed or outlasted its role. It waits for a Relay that is under way.
 func (d *Departure) FailStart() {
 	d.relaying.Lock()
 	defer d.relaying.Unlock()
