@@ -77,7 +77,7 @@ type router struct {
 	work   sync.WaitGroup // what goes on beside its senders
 	box    returnBox
 
-	mu       sync.Mutex
+	mu       routerLock
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
@@ -150,6 +150,7 @@ func (r *router) beginDrain() {
 }
 
 // drop makes a dead letter of a message that has reached nobody. A caller is told so first, since a dead letter is no proof of it.
+// It is called without mu.
 func (r *router) drop(envelope any) {
 	refuse(r.me, actor.UnwrapEnvelopeMessage(envelope))
 	r.target.system.DeadLetter.SendUserMessage(r.me, envelope)
@@ -159,9 +160,14 @@ func (r *router) drop(envelope any) {
 func (r *router) giveUp(envelope any) {
 	if !r.hasWarned {
 		r.hasWarned = true
-		r.target.system.Logger().Warn("a router drops messages that have reached nobody", slog.String("instance", r.target.instance))
+		r.warn("a router drops messages that have reached nobody")
 	}
-	r.drop(envelope)
+	r.mu.afterUnlock(func() { r.drop(envelope) })
+}
+
+// warn is called with mu held.
+func (r *router) warn(text string) {
+	r.mu.afterUnlock(func() { r.target.system.Logger().Warn(text, slog.String("instance", r.target.instance)) })
 }
 
 // drain passes on what waits, until nothing does.
@@ -221,7 +227,7 @@ func (r *router) flush() bool {
 	for r.requeue(); len(r.waiting) > 0; r.requeue() {
 		next := r.waiting[0]
 		if next.isBack && isExpiredFuture(r.target.system, next.envelope) { // a move must not carry on a backlog that nobody waits for
-			r.drop(next.envelope)
+			r.mu.afterUnlock(func() { r.drop(next.envelope) })
 		} else if !r.pass(next) {
 			if time.Now().Before(r.move.expiry(next)) {
 				return false
@@ -299,13 +305,25 @@ func (r *router) pass(next waiting) bool {
 	}
 	r.hasWarned = false
 	r.mayReturn = isFar
-	r.move = move{}
-	if routed, is := proc.(process.Routed); is {
-		routed.SendRouted(pid, envelope, r.me.GetAddress(), next.number)
-	} else {
+	if r.move != (move{}) {
+		r.move, next.number = move{}, firstNumber
+	}
+	switch proc := proc.(type) {
+	case process.Routed:
+		proc.SendRouted(pid, envelope, r.me.GetAddress(), next.number)
+	case farDoor:
+		if reportLoss := proc.SendNumbered(pid, envelope, next.number); reportLoss != nil {
+			r.mu.afterUnlock(reportLoss)
+		}
+	default:
 		proc.SendUserMessage(pid, envelope)
 	}
 	return true
+}
+
+// A farDoor is the process by which package process stands for an actor on another member.
+type farDoor interface {
+	SendNumbered(to *actor.PID, envelope any, number uint64) (reportLoss func())
 }
 
 // doorProcess returns the process behind the latest location. It is called with mu held.

@@ -3,7 +3,6 @@ package active
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -22,6 +21,9 @@ import (
 // no longer closed.
 
 const (
+	// firstNumber replaces the number of the first message after a move, which is the oldest that is left. A door that has opened again
+	// sees by it that the router has begun anew, even if all that went back has expired.
+	firstNumber = 1
 	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
 	longestMove = 70 * time.Second
 	// maxWaitingInMove replaces maxWaiting during a planned move.
@@ -207,6 +209,6 @@ func (r *router) confirm(at location) {
 	defer r.mu.Unlock()
 	if !r.over && r.doubted != at {
 		r.doubted = at
-		r.target.system.Logger().Warn("an active is gone or silent, and may not have got a router's last messages", slog.String("instance", r.target.instance))
+		r.warn("an active is gone or silent, and may not have got a router's last messages")
 	}
 }

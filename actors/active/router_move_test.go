@@ -295,3 +295,41 @@ func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
 		})
 	}
 }
+
+// Each future would be answered in time, but none outlasts a way back and a second way there.
+func TestADoorTakesMessagesAgainAlthoughAllThatWentBackHaveExpired(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there, unlink := linkedTo(here, 100*time.Millisecond)
+		defer unlink()
+		instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+			if msg, is := ctx.Message().(*active.Message); is {
+				if sent, ok := msg.Take(); ok {
+					ctx.Send(msg.Envelope().Sender, sent)
+				}
+			}
+		}))
+		failing := &departure.Departure{}
+		shut := active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}, instance)
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		ask := func() error {
+			defer time.Sleep(3 * time.Second)
+			return here.Root.RequestFuture(router, wrapperspb.Int64(1), 120*time.Millisecond).Wait()
+		}
+		_ = ask() // this one waits for a knock
+		failing.FailStart()
+		shut()
+		if ask() == nil {
+			t.Error("a start that has failed has answered")
+		}
+		active.Open(there, "till/app", 1, &role{}, instance)
+		_ = ask() // so does this one
+		for n := range 3 {
+			if err := ask(); err != nil {
+				t.Errorf("future %d after the restart: %v", n, err)
+			}
+		}
+	})
+}

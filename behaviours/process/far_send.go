@@ -23,19 +23,19 @@ type Routed interface {
 	SendRouted(to *actor.PID, envelope any, router string, number uint64)
 }
 
-var _ Routed = (*farProcess)(nil)
-
 // SendUserMessage sends a message to another member. If that fails, the message becomes a dead letter.
 func (f *farProcess) SendUserMessage(pid *actor.PID, envelope any) {
-	f.SendRouted(pid, envelope, "", 0)
+	if reportLoss := f.SendNumbered(pid, envelope, 0); reportLoss != nil {
+		reportLoss()
+	}
 }
 
-// SendRouted implements Routed. The other member knows the router's address from the link.
-func (f *farProcess) SendRouted(pid *actor.PID, envelope any, _ string, number uint64) {
+// SendNumbered sends a router's message to a Routed process on another member, which knows the router's address from the link. If that
+// fails, it returns the function that makes the dead letter. The router calls that without its lock, since a subscriber may send to it.
+func (f *farProcess) SendNumbered(pid *actor.PID, envelope any, number uint64) (reportLoss func()) {
 	t := f.port.Load()
 	if t == nil {
-		f.system.DeadLetter.SendUserMessage(pid, envelope)
-		return
+		return func() { f.system.DeadLetter.SendUserMessage(pid, envelope) }
 	}
 	header, msg, sender := actor.UnwrapEnvelope(envelope)
 	buf := newBuffer()
@@ -57,12 +57,20 @@ func (f *farProcess) SendRouted(pid *actor.PID, envelope any, _ string, number u
 		}
 		err = t.sendNote(pid.GetAddress(), note)
 	}
-	if _, isRefusal := msg.(*actor.DeadLetterResponse); errors.Is(err, ErrUnsupported) && !isRefusal {
-		f.unsendable(pid, err)
+	if err == nil {
+		return nil
 	}
-	if err != nil {
-		t.plane.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", err))
-		t.plane.system.DeadLetter.SendUserMessage(pid, envelope)
+	return f.lossOf(pid, envelope, err)
+}
+
+// lossOf returns the function that logs a message which was not sent, and makes a dead letter of it.
+func (f *farProcess) lossOf(pid *actor.PID, envelope any, why error) func() {
+	return func() {
+		if _, isRefusal := actor.UnwrapEnvelopeMessage(envelope).(*actor.DeadLetterResponse); errors.Is(why, ErrUnsupported) && !isRefusal {
+			f.unsendable(pid, why)
+		}
+		f.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
+		f.system.DeadLetter.SendUserMessage(pid, envelope)
 	}
 }
 
