@@ -105,6 +105,8 @@ func TestWhatAProcessHasSetUpIsTakenDownWithoutItsMember(t *testing.T) {
 }
 
 // The member runs and talks to the guard, but nobody renews its lease. A failure that came before the lease's end would restart the process.
+//
+//check:alone the hook has to start within half a second
 func TestAMemberThatIsCutOffTakesThingsDownWithinItsLease(t *testing.T) {
 	cfg, place := config("exec sleep 1000"), t.TempDir()
 	cfg.OnLost = []string{"touch", filepath.Join(place, "down")}
