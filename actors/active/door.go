@@ -101,7 +101,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
 		}
 		for _, m := range target.lobby.close() { // last, so that a router's knock finds no open door
-			m.sendBack()
+			m.turnAway()
 		}
 	}
 }
@@ -163,10 +163,9 @@ func (*Message) IgnoreDeadLetterLogging() {}
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
-	isClosed := m.target.departure.SendsBack()
-	mayHandle := isActive && !isClosed
+	mayHandle := isActive && !m.target.departure.SendsBack()
 	if m.inLobby != nil && (!mayHandle || !m.target.lobby.take(m)) {
-		return nil, false // the message goes back when the door is shut
+		return nil, false // the message is turned away when the door is shut
 	}
 	if mayHandle {
 		if call, is := msg.(*process.Request); is && !m.isServed {
@@ -177,17 +176,13 @@ func (m *Message) Take() (msg any, ok bool) {
 		}
 		return msg, true
 	}
-	if isClosed {
-		m.sendBack()
-	} else {
-		refuse(m.door, msg)
-	}
+	m.turnAway()
 	return nil, false
 }
 
-// sendBack returns the message to its router, or else refuses it.
-func (m *Message) sendBack() {
-	if !m.target.closed.returns(m.envelope, m.stamp) {
+// turnAway returns the message to its router in a planned stop or after a failed start. Otherwise it refuses the message.
+func (m *Message) turnAway() {
+	if !m.target.departure.SendsBack() || !m.target.closed.returns(m.envelope, m.stamp) {
 		refuse(m.door, actor.UnwrapEnvelopeMessage(m.envelope))
 	}
 }
@@ -218,7 +213,7 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		refuse(me, msg)
 		return
 	}
-	if target.departure.HasFailedToStart() { // the door may not be shut yet
+	if target.departure.SendsBack() { // the door may not be shut yet
 		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}

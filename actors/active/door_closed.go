@@ -38,8 +38,8 @@ func (b *sentBack) note(stamp departure.Stamp) {
 	b.latest[stamp.Address] = max(b.latest[stamp.Address], stamp.Number)
 }
 
-// wouldOvertake reports whether a message has to go back too, and notes it if so. That ends when its router begins again with
-// firstNumber.
+// wouldOvertake reports whether a message has to go back too, and notes it if so. That ends when its router uses a number for the
+// second time, since a router begins again with its oldest.
 func (b *sentBack) wouldOvertake(stamp departure.Stamp) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -3,6 +3,7 @@ package active_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -112,11 +113,13 @@ func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
 		play func(scene)
 		want string
 	}{
-		"taken, then shut":          {func(s scene) { s.take(); s.shut() }, "instance"},
-		"never taken":               {func(s scene) { s.shut() }, "router"},
-		"shut, then taken":          {func(s scene) { s.shut(); s.take() }, "router"},
-		"taken after the role ends": {func(s scene) { s.endRole(); s.take(); s.shut() }, "router"},
-		"shut after the start":      {func(s scene) { s.leaving.IsStarting.Store(false); s.shut(); s.take() }, "router"},
+		"taken, then shut":           {func(s scene) { s.take(); s.shut() }, "instance"},
+		"never taken":                {func(s scene) { s.shut() }, "router"},
+		"shut, then taken":           {func(s scene) { s.shut(); s.take() }, "router"},
+		"taken after the role ends":  {func(s scene) { s.endRole(); s.take(); s.shut() }, "router"},
+		"a stop after the start":     {func(s scene) { s.leaving.IsStarting.Store(false); s.leaving.Close(); s.shut(); s.take() }, "router"},
+		"a failure after the start":  {func(s scene) { s.leaving.IsStarting.Store(false); s.endRole(); s.shut(); s.take() }, ""},
+		"a shut that overtakes Take": {func(s scene) { s.leaving.IsStarting.Store(false); s.shut(); s.take() }, ""},
 	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			defer active.RemoveClosedDoors(system)
@@ -135,7 +138,7 @@ func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
 					reached = append(reached, "instance")
 				}
 			}
-			if c.play(scene{take, shut, func() { held.Store(true) }, leaving}); !slices.Equal(reached, []string{c.want}) {
+			if c.play(scene{take, shut, func() { held.Store(true) }, leaving}); strings.Join(reached, " ") != c.want {
 				t.Errorf("%s: the message has reached %v", name, reached)
 			}
 		})

@@ -1,6 +1,7 @@
 package active
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -88,6 +89,7 @@ type router struct {
 	draining bool           // a goroutine runs drain
 
 	numbered    uint64 // the number of the latest message
+	vacant      uint64 // the number of a future that has come back and expired; zero if there is none
 	mayReturn   bool   // messages that went to the latest location may still be on their way back over a link
 	move        move
 	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
@@ -183,7 +185,8 @@ func (r *router) drain() {
 }
 
 // knock finds out whether the door of an activation on another member is open. That member may learn of its activation later than this one,
-// and a plain message, unlike a call, cannot be sent again. It gives up when the oldest message expires or changed is closed.
+// and a plain message, unlike a call, cannot be sent again. It gives up when changed is closed, or when the oldest message expires. Under
+// steady traffic some message is always about to expire, so a knock gets at least collectWithin.
 func (r *router) knock(changed <-chan struct{}) {
 	at, ok := r.target.locate()
 	door := r.target.doorAt(at)
@@ -193,7 +196,7 @@ func (r *router) knock(changed <-chan struct{}) {
 		r.mu.Unlock()
 		return
 	}
-	ctx, cancel := context.WithDeadline(r.life, r.move.expiry(r.waiting[0]))
+	ctx, cancel := context.WithTimeout(r.life, max(time.Until(r.move.expiry(r.waiting[0])), collectWithin))
 	r.mu.Unlock()
 	defer cancel()
 	r.work.Go(func() {
@@ -228,6 +231,7 @@ func (r *router) flush() bool {
 		next := r.waiting[0]
 		if next.isBack && isExpiredFuture(r.target.system, next.envelope) { // a move must not carry on a backlog that nobody waits for
 			r.mu.afterUnlock(func() { r.drop(next.envelope) })
+			r.vacant = cmp.Or(r.vacant, next.number)
 		} else if !r.pass(next) {
 			if time.Now().Before(r.move.expiry(next)) {
 				return false
@@ -305,8 +309,9 @@ func (r *router) pass(next waiting) bool {
 	}
 	r.hasWarned = false
 	r.mayReturn = isFar
-	if r.move != (move{}) {
-		r.move, next.number = move{}, firstNumber
+	r.move = move{}
+	if r.vacant != 0 { // a door that has opened again sends all back until it sees a number for the second time
+		next.number, r.vacant = min(next.number, r.vacant), 0
 	}
 	switch proc := proc.(type) {
 	case process.Routed:

@@ -21,14 +21,11 @@ import (
 // no longer closed.
 
 const (
-	// firstNumber replaces the number of the first message after a move, which is the oldest that is left. A door that has opened again
-	// sees by it that the router has begun anew, even if all that went back has expired.
-	firstNumber = 1
 	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
 	longestMove = 70 * time.Second
 	// maxWaitingInMove replaces maxWaiting during a planned move.
 	maxWaitingInMove = 1 << 16
-	// collectWithin bounds the silence of a former door.
+	// collectWithin bounds the silence of a former door, and is the least time for any knock.
 	collectWithin = time.Second
 	// knockEvery is the time between two knocks at a closed door.
 	knockEvery = 50 * time.Millisecond

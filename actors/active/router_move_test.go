@@ -49,10 +49,12 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		there, unlink := linkedTo(here, 100*time.Millisecond)
 		defer unlink()
 		leaving := &departure.Departure{}
-		leaving.Close()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
 		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
-		time.AfterFunc(50*time.Millisecond, shut) // after the router's knock, and before its messages
+		time.AfterFunc(50*time.Millisecond, func() { // after the router's knock, and before its messages
+			leaving.Close()
+			shut()
+		})
 
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
@@ -79,10 +81,12 @@ func TestARouterWaitsAsLongAsItsBacklogComesBack(t *testing.T) {
 		there, unlink := linkedTo(here, 100*time.Millisecond)
 		defer unlink()
 		leaving := &departure.Departure{}
-		leaving.Close()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
 		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
-		time.AfterFunc(50*time.Millisecond, shut)
+		time.AfterFunc(50*time.Millisecond, func() {
+			leaving.Close()
+			shut()
+		})
 
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
@@ -332,4 +336,54 @@ func TestADoorTakesMessagesAgainAlthoughAllThatWentBackHaveExpired(t *testing.T)
 			}
 		}
 	})
+}
+
+func TestAFarRouterRecoversFromALongOutageUnderSteadyTraffic(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there, unlink := linkedTo(here, 20*time.Millisecond)
+		defer unlink()
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		send := func(messages int) {
+			for range messages {
+				here.Root.Send(router, wrapperspb.Int64(1))
+				time.Sleep(10 * time.Millisecond)
+			}
+		}
+		send(800)
+		var arrived atomic.Int64
+		active.Open(there, "till/app", 1, &role{}, hookAt(there, "instance", func() { arrived.Add(1) }))
+		c.choose(&activation{epoch: 1})
+		if send(600); arrived.Load() < 1000 {
+			t.Errorf("%d messages have arrived; 600 are new, and 500 were waiting", arrived.Load())
+		}
+		actorstest.Sleep(time.Minute) // until the link is empty
+	})
+}
+
+// A router that took this door for open would send its messages again, while older ones are yet to come back.
+func TestARouterHoldsItsMessagesAtADoorThatIsNotShutYet(t *testing.T) {
+	for name, end := range endings {
+		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+			there, unlink := linkedTo(here, time.Millisecond)
+			defer unlink()
+			leaving := &departure.Departure{}
+			active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(there, "instance", func() {}))
+			end(leaving)
+			var returned atomic.Int64
+			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+			c.choose(&activation{epoch: 1})
+			router := active.New(here, "till/app", firstThere{c}, routers).Router()
+			proc, _ := here.ProcessRegistry.Get(router)
+			here.ProcessRegistry.Remove(router)
+			hookAt(here, router.GetId(), func() { returned.Add(1) })
+			proc.SendUserMessage(router, wrapperspb.Int64(1))
+			if actorstest.Sleep(time.Second); returned.Load() != 0 {
+				t.Errorf("after %s, the router has sent its message to the door", name)
+			}
+			routers.Close()
+			actorstest.Sleep(time.Second) // until the link is empty
+		})
+	}
 }
