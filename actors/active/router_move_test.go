@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -38,6 +39,7 @@ func linkedTo(here *actor.ActorSystem, eachBack time.Duration) (there *actor.Act
 		}
 	}()
 	return there, func() {
+		synctest.Wait() // orders the last frames before the close
 		close(back)
 		close(out)
 	}
