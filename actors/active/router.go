@@ -162,14 +162,11 @@ func (r *router) drop(envelope any) {
 func (r *router) giveUp(envelope any) {
 	if !r.hasWarned {
 		r.hasWarned = true
-		r.warn("a router drops messages that have reached nobody")
+		r.mu.afterUnlock(func() {
+			r.target.system.Logger().Warn("a router drops messages that have reached nobody", slog.String("instance", r.target.instance))
+		})
 	}
 	r.mu.afterUnlock(func() { r.drop(envelope) })
-}
-
-// warn is called with mu held.
-func (r *router) warn(text string) {
-	r.mu.afterUnlock(func() { r.target.system.Logger().Warn(text, slog.String("instance", r.target.instance)) })
 }
 
 // drain passes on what waits, until nothing does.

@@ -3,6 +3,7 @@ package active
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -206,6 +207,8 @@ func (r *router) confirm(at location) {
 	defer r.mu.Unlock()
 	if !r.over && r.doubted != at {
 		r.doubted = at
-		r.warn("an active is gone or silent, and may not have got a router's last messages")
+		r.mu.afterUnlock(func() {
+			r.target.system.Logger().Warn("an active is gone or silent, and may not have got a router's last messages", slog.String("instance", r.target.instance))
+		})
 	}
 }
