@@ -120,13 +120,13 @@ func (t *turn) relapse() (w wait) {
 	if !t.rules.retries || !isBack || !followsFailure {
 		return w
 	}
-	if until := t.since(t.runs()).Add(relapseWithin); t.now.Before(until) {
-		w = wait{alarm: model.AlarmRestartLoop, what: "it has failed, and is tried again although " + f.String()}
-		if t.running(o.Active) {
-			w.until = until
+	var until time.Time
+	if t.running(o.Active) {
+		if until = t.since(t.runs()).Add(relapseWithin); !t.now.Before(until) {
+			return w
 		}
 	}
-	return w
+	return wait{alarm: model.AlarmRestartLoop, what: "it has failed, and is tried again although " + f.String(), until: until}
 }
 
 func (t *turn) raise(name, why string) {
