@@ -158,8 +158,8 @@ type Message struct {
 // IgnoreDeadLetterLogging keeps protoactor quiet: it is no fault that a role ends.
 func (*Message) IgnoreDeadLetterLogging() {}
 
-// Take returns what was sent, or false if the role has ended since or its start has failed. The message is then refused, so that a caller
-// can ask the next activation.
+// Take returns what was sent, or false if the role has ended since or its start has failed. The message then goes back to its router
+// or is refused, so that a caller can ask the next activation. For a message that came during the start, that happens when the door is shut.
 func (m *Message) Take() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
