@@ -53,6 +53,7 @@ type stay struct {
 	lost         time.Duration // when its process ended while it ran; zero: it did not
 	origin       *stay         // the stay that got the definition by which this one runs
 	resumes      bool          // the unit's former active was lost with an earlier process of this member
+	diedAgain    bool          // the member has returned from a loss of the unit, and died before the leader knew that the unit runs
 	lapsed       bool          // the lease had run out when the instance was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail

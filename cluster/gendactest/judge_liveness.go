@@ -127,14 +127,24 @@ func (j *judge) succeeds(s *stay) {
 	}
 }
 
-// reportTime is how long a healthy member may take to store that an instance runs.
-const reportTime = 100 * time.Millisecond
-
 // isOwedDelay reports whether failover_delay holds for a stay. By docs/reference/spec.md, a finite one does not if the member has returned
 // from a loss, and dies again before the leader knows that the unit runs.
 func isOwedDelay(was *stay, delay spec.Duration) bool {
-	diesAgain := was.resumes && was.lost-was.ready < reportTime
-	return was.lost > 0 && (!diesAgain || delay >= spec.Never)
+	return was.lost > 0 && (!was.diedAgain || delay >= spec.Never)
+}
+
+// isKnownToRun reports whether the replica of the leader, which may be nil, has the start of all applications of a stay's unit.
+func isKnownToRun(s *stay, leader *Member) bool {
+	if leader == nil || s.unit.Rules == nil {
+		return false
+	}
+	started := 0
+	for _, r := range leader.core.Records().View(s.name.Unit).Reports {
+		if r.Member.Name == s.member.Name() && r.Epoch == s.start.Epoch && r.Phase != model.Starting {
+			started++
+		}
+	}
+	return started >= len(s.unit.Run)
 }
 
 // judgeFence finds a fence that hits a member which has been back for long enough for the leader to know.

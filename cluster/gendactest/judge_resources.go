@@ -59,10 +59,18 @@ func (s *stay) heldFor() time.Duration {
 func (j *judge) dies(m *Member) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if m.dead.Load() {
+		return
+	}
+	for _, was := range j.active {
+		if was.lost > 0 && was.member.Name() == m.Name() { // the process has not come to start that unit
+			was.diedAgain = true
+		}
+	}
 	for _, s := range j.stays {
-		if s.member == m && !s.over && !m.dead.Load() {
+		if s.member == m && !s.over {
 			if s.leaseAtDeath = s.ctx.HeldUntil(); s.runs && s.ctx.Active() {
-				s.lost = j.run.now()
+				s.lost, s.diedAgain = j.run.now(), s.resumes && !isKnownToRun(s, j.run.leader())
 			}
 		}
 	}

@@ -265,6 +265,8 @@ func (r *run) plan(at time.Duration, do func()) {
 
 // leader is the member that leads, as the members themselves see it; nil if none does.
 func (r *run) leader() *Member {
+	r.membersMu.Lock()
+	defer r.membersMu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.members)) {
 		if m := r.members[name]; m.well() && m.view().Phase == genleader.Leading {
 			return m
