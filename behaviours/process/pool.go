@@ -23,7 +23,7 @@ import (
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool stops.
-//  5. After a worker's failure, a supervised pool abandons the workers that outlast waitLimit.
+//  5. After a worker's failure, a supervised pool abandons the workers that outlast waitLimit. If that does not end it, it escalates.
 type pool struct {
 	*hostapi.Router
 	plane   *plane

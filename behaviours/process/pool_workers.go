@@ -49,7 +49,6 @@ func (p *pool) workerEnded(worker *actor.PID) {
 
 func (p *pool) workerFailed(failure *actor.Failure) {
 	p.stopWith(reasonOf(failure.Reason))
-	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.hasFailed = true
@@ -80,5 +79,19 @@ func (p *pool) abandonWorkers() {
 			p.plane.fire(proc, ErrKilled)
 		}
 		p.Head.SendSystemMessage(p.HeadPID, &actor.Terminated{Who: worker})
+	}
+	time.AfterFunc(headLimit, p.escalate)
+}
+
+// headLimit is ample for the end of a head that has no workers left.
+const headLimit = 5 * time.Second
+
+// escalate reports the failure of a pool that has still not ended. Its supervisor then abandons it, as it does any child that does not stop.
+func (p *pool) escalate() {
+	p.mu.Lock()
+	isOver := p.isOver
+	p.mu.Unlock()
+	if parent, exists := p.System.ProcessRegistry.Get(p.parent); exists && !isOver {
+		parent.SendSystemMessage(p.parent, &actor.Failure{Who: p.pid, Reason: p.reason(), RestartStats: actor.NewRestartStatistics()})
 	}
 }

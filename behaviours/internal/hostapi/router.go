@@ -105,7 +105,7 @@ func init() {
 		}
 		s.router.Proxy, _ = system.ProcessRegistry.GetLocal(s.router.ID)
 		system.ProcessRegistry = s.router.System.ProcessRegistry // the proxy keeps the copy
-		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, actor.WithOnInit(s.takeName)), s.SpawnerContext)
+		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, actor.WithOnInit(s.takeName)), s.SpawnerContext)
 		if err != nil {
 			s.giveUp()
 		}
