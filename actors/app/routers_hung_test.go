@@ -4,6 +4,7 @@ package app_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -56,7 +57,7 @@ func headBlockers() map[string]func(root *actor.RootContext, pool, full *actor.P
 func TestAFailedPoolRestartsThoughItsHeadWaitsAtAFullMailbox(t *testing.T) {
 	for _, way := range []string{"supervised", "supervised in a tree"} {
 		for name, block := range headBlockers() {
-			for isWorker, wait := range map[bool]time.Duration{true: 26 * time.Second, false: time.Second} {
+			for isWorker, wait := range map[bool]time.Duration{true: 26 * time.Second, false: 10 * time.Second} {
 				t.Run(fmt.Sprint(way, ", ", name, ", at a worker: ", isWorker), func(t *testing.T) {
 					actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 						var w, stranger crew
@@ -150,37 +151,130 @@ func TestBroadcastsWaitInOrderAtAFullMailbox(t *testing.T) {
 	}
 }
 
-// A slowProcess takes 10 ms for each post, and counts them.
+// A slowProcess takes its time for each post, and counts them.
 type slowProcess struct {
-	actor.Process
-	posts *atomic.Int64
+	takes time.Duration
+	posts atomic.Int64
 }
 
-func (p slowProcess) SendUserMessage(*actor.PID, any) {
-	time.Sleep(10 * time.Millisecond)
+func (p *slowProcess) SendUserMessage(*actor.PID, any) {
+	time.Sleep(p.takes)
 	p.posts.Add(1)
 }
 
-func (slowProcess) SendSystemMessage(*actor.PID, any) {}
+func (*slowProcess) SendSystemMessage(*actor.PID, any) {}
+func (*slowProcess) Stop(*actor.PID)                   {}
 
-func TestARouterEndsAfterTheBroadcastThatItHasBegun(t *testing.T) {
+func TestARouterEndsAfterItsBroadcasts(t *testing.T) {
+	const quick = 10 * time.Millisecond
+	stop, poison := (*actor.RootContext).StopFuture, (*actor.RootContext).PoisonFuture
 	for way, spawn := range spawnWays() {
+		for name, c := range map[string]struct {
+			end   func(*actor.RootContext, *actor.PID) *actor.Future
+			takes []time.Duration // at each routee
+			want  []int64         // how many broadcasts each has at the router's end
+		}{
+			"a Stop waits for a slow routee":  {stop, []time.Duration{8 * time.Second, quick}, []int64{1, 1}},
+			"a Stop passes over hung routees": {stop, []time.Duration{longJob, quick, longJob, quick}, []int64{0, 1, 0, 1}},
+			"a Poison comes after all":        {poison, []time.Duration{time.Second, quick}, []int64{3, 3}},
+		} {
+			for kind, props := range map[string]*actor.Props{
+				"pool":  router.NewRandomPool(1, actor.WithFunc(func(actor.Context) {})),
+				"group": router.NewRandomGroup(),
+			} {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					stop, _ := spawn(t, system, props)
+					defer stop()
+					actorstest.Sleep(time.Second)
+					pool := routerIn(system)
+					var routees []*slowProcess
+					for i, takes := range c.takes {
+						routees = append(routees, &slowProcess{takes: takes})
+						pid, _ := system.ProcessRegistry.Add(routees[i], fmt.Sprint("routee", i))
+						system.Root.Send(pool, &router.AddRoutee{PID: pid})
+					}
+					for n := range slices.Max(c.want) {
+						system.Root.Send(pool, &router.BroadcastMessage{Message: n})
+					}
+					actorstest.Sleep(time.Millisecond)
+					err := c.end(system.Root, pool).Wait()
+					var got []int64
+					for _, r := range routees {
+						got = append(got, r.posts.Load())
+					}
+					if err != nil || !slices.Equal(got, c.want) {
+						t.Errorf("%s, %s, %s: the routees have %v broadcasts, want %v: %v", way, kind, name, got, c.want, err)
+					}
+					actorstest.Sleep(longJob)
+				})
+			}
+		}
+	}
+}
+
+// The head of a pool handles messages until its workers have ended.
+func TestAnOverdueHeadBeginsNoBroadcast(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(1, w.slowly, actor.WithMailbox(semaphore)))
+		pool, routee := routerIn(system), &slowProcess{}
+		hangAndFill(system, pool)
+		pid, _ := system.ProcessRegistry.Add(routee, "routee")
+		system.Root.Send(pool, &router.AddRoutee{PID: pid})
+		for n := range 3 {
+			system.Root.Send(pool, &router.BroadcastMessage{Message: n})
+		}
+		actorstest.Sleep(time.Millisecond)
+		stop()
+		actorstest.Sleep(longJob)
+		if n := routee.posts.Load(); n != 1 {
+			t.Errorf("the routee has %d broadcasts, want 1", n)
+		}
+	})
+}
+
+func TestAPoisonedPoolRefusesLaterMessages(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(1, w.slowly, actor.WithMailbox(semaphore)))
+		defer stop()
+		pool := routerIn(system)
+		hangAndFill(system, pool)
+		system.Root.Send(pool, &router.BroadcastMessage{Message: 1})
+		system.Root.Poison(pool)
+		err := system.Root.RequestFuture(pool, 1, time.Second).Wait()
+		actorstest.Sleep(longJob)
+		if !errors.Is(err, actor.ErrDeadLetter) || w.handled.Load() != 5 || w.living.Load() != 0 {
+			t.Errorf("%d of 5 messages are handled, %d workers live, and the later request has %v", w.handled.Load(), w.living.Load(), err)
+		}
+	})
+}
+
+func TestAStoppedPoolWithABusyWorkerHasItsLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		stop func(*actor.ActorSystem)
+		want string
+	}{
+		"by a stranger": {func(s *actor.ActorSystem) { s.Root.Stop(routerIn(s)) }, "started ended restarting started"},
+		"by its supervisor": {func(s *actor.ActorSystem) {
+			go supervisor.TerminateChild(context.Background(), s, s.NewLocalPID("top"), "child") //nolint:errcheck // the call ends before the child
+		}, "started abandoned"},
+	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var posts atomic.Int64
-			first, _ := system.ProcessRegistry.Add(slowProcess{system.DeadLetter, &posts}, "first")
-			second, _ := system.ProcessRegistry.Add(slowProcess{system.DeadLetter, &posts}, "second")
-			stop, _ := spawn(t, system, router.NewRandomPool(1, actor.WithFunc(func(actor.Context) {})))
+			var w crew
+			var notices []string
+			child := supervisor.Child{ID: "child", Props: router.NewRoundRobinPool(2, w.slowly), Shutdown: time.Minute}
+			report := func(n supervisor.Notice) { notices = append(notices, n.What.String()) }
+			stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{child}, Report: report}))
 			defer stop()
-			actorstest.Sleep(time.Second)
-			pool := routerIn(system)
-			for _, msg := range []any{&router.AddRoutee{PID: first}, &router.AddRoutee{PID: second}, &router.BroadcastMessage{Message: 1}} {
-				system.Root.Send(pool, msg)
-			}
+			system.Root.Send(routerIn(system), longJob)
 			actorstest.Sleep(time.Millisecond)
-			if err := system.Root.StopFuture(pool).Wait(); err != nil || posts.Load() != 2 {
-				t.Errorf("%s: %d of 2 routees have the broadcast at the router's end: %v", way, posts.Load(), err)
+			c.stop(system)
+			actorstest.Sleep(2 * time.Minute)
+			if got := strings.Join(notices, " "); got != c.want {
+				t.Errorf("%s: the supervisor has reported %q, want %q", name, got, c.want)
 			}
-			actorstest.Sleep(time.Second)
+			actorstest.Sleep(longJob)
 		})
 	}
 }

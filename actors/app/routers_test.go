@@ -377,7 +377,7 @@ func TestAParentGetsItsPoolBackThoughAStopMeetsItsRestart(t *testing.T) {
 func TestAFailedPoolWaitsForABusyWorkerButNotForEver(t *testing.T) {
 	const job = 10 * time.Minute
 	for _, way := range []string{"StartWait", "top of a tree"} {
-		for shutdown, wait := range map[time.Duration]time.Duration{0: 25 * time.Second, time.Minute: time.Minute, supervisor.Infinity: job} {
+		for shutdown, wait := range map[time.Duration]time.Duration{0: 25 * time.Second, time.Minute: 61 * time.Second, supervisor.Infinity: job} {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 				var w crew
 				child := supervisor.Child{ID: "child", Props: router.NewRoundRobinPool(2, w.slowly), Shutdown: shutdown}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -22,8 +23,8 @@ import (
 //  1. A Touch is answered when every worker has answered one.
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
-//  4. Messages are refused until all workers are spawned, and once the pool stops.
-//  5. After a worker's failure, a supervised pool abandons the workers that outlast waitLimit. If that does not end it, it escalates.
+//  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
+//  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -32,14 +33,14 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
+	isPoisoned atomic.Bool
+
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
-	waitLimit   time.Duration // how long a failed pool waits for its workers; zero is for ever
-	overdue     *time.Timer   // calls abandonWorkers after waitLimit
-	hasFailed   bool          // a worker has panicked
-	wasEmptied  bool          // the latest change of workers was the end of the last one
+	overdue     *time.Timer // calls abandonWorkers
+	wasEmptied  bool        // the latest change of workers was the end of the last one
 	headEnded   bool
 	isOver      bool // the name is free
 }
@@ -115,7 +116,7 @@ func (p *pool) PostUserMessage(envelope any) {
 	msg := actor.UnwrapEnvelopeMessage(envelope)
 	_, isTouch := msg.(*actor.Touch)
 	_, isPill := msg.(*actor.PoisonPill)
-	switch isStopping := p.running.Err() != nil; {
+	switch isStopping := p.running.Err() != nil || p.isPoisoned.Load(); {
 	case isStopping && (isTouch || isPill): // their senders watch for the end
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
@@ -129,11 +130,22 @@ func (p *pool) PostUserMessage(envelope any) {
 }
 
 func (p *pool) poison() {
-	mayHaveWork := p.IsSpawned()
-	workers := p.liveWorkers()
-	if !mayHaveWork || len(workers) == 0 {
+	p.isPoisoned.Store(true)
+	if !p.IsSpawned() { // nothing has been routed
 		p.stopWith(ErrShutdown)
 		return
+	}
+	go p.poisonBehindBroadcasts()
+}
+
+// poisonBehindBroadcasts lets the head work off its mailbox first.
+func (p *pool) poisonBehindBroadcasts() {
+	ctx, cancel := context.WithTimeout(p.running, touchAtMost)
+	defer cancel()
+	_ = Touch(ctx, p.System, p.HeadPID)
+	workers := p.liveWorkers()
+	if len(workers) == 0 {
+		p.stopWith(ErrShutdown)
 	}
 	for worker := range workers {
 		p.System.Root.Poison(worker)

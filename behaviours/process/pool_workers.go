@@ -1,6 +1,7 @@
 package process
 
 import (
+	"context"
 	"log/slog"
 	"time"
 
@@ -49,32 +50,24 @@ func (p *pool) workerEnded(worker *actor.PID) {
 
 func (p *pool) workerFailed(failure *actor.Failure) {
 	p.stopWith(reasonOf(failure.Reason))
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.hasFailed = true
-	p.startOverdue()
+	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
 }
 
 // LimitWait implements hostapi.Pool.
 func (p *pool) LimitWait(limit time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.waitLimit = limit
-	p.startOverdue()
-}
-
-// startOverdue is called with mu held. A worker may fail before the supervisor has set the limit.
-func (p *pool) startOverdue() {
-	isWaiting := p.hasFailed && !p.isOver
-	if isWaiting && p.waitLimit > 0 && p.overdue == nil {
-		p.overdue = time.AfterFunc(p.waitLimit, p.abandonWorkers)
-	}
+	context.AfterFunc(p.running, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if !p.isOver {
+			p.overdue = time.AfterFunc(limit, p.abandonWorkers)
+		}
+	})
 }
 
 // abandonWorkers lets the head end without its workers, so that the next pool gets the name. They stop after their present message.
 func (p *pool) abandonWorkers() {
 	for worker := range p.liveWorkers() {
-		p.System.Logger().Warn("a busy worker of a failed pool is abandoned", slog.String("actor", worker.GetId()))
+		p.System.Logger().Warn("a busy worker of a stopping pool is abandoned", slog.String("actor", worker.GetId()))
 		if proc, exists := p.System.ProcessRegistry.Get(worker); exists {
 			p.plane.fire(proc, ErrKilled)
 		}
@@ -86,7 +79,7 @@ func (p *pool) abandonWorkers() {
 // headLimit is ample for the end of a head that has no workers left.
 const headLimit = 5 * time.Second
 
-// escalate reports the failure of a pool that has still not ended. Its supervisor then abandons it, as it does any child that does not stop.
+// escalate reports a pool that has still not ended as failed. Its supervisor then abandons it, as it does any child that does not stop.
 func (p *pool) escalate() {
 	p.mu.Lock()
 	isOver := p.isOver

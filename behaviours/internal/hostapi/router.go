@@ -34,7 +34,7 @@ func (r *Router) IsSpawned() bool {
 
 // A Pool is the mailbox behind the name of a router that is one child with its workers.
 type Pool interface {
-	// LimitWait sets how long the pool waits for its workers after one of them has failed.
+	// LimitWait sets how long the pool waits for its workers once it stops, by a failure or by anybody's Stop.
 	LimitWait(limit time.Duration)
 }
 

@@ -2,6 +2,7 @@ package hostapi
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -10,30 +11,34 @@ import (
 // stoppableHead is an option for the Props of a router's head, after the one that chooses its mailbox. The head sends a broadcast within
 // Receive, so the full mailbox of a hung routee would keep it from ever handling its Stop.
 func stoppableHead(props *actor.Props) {
-	running, stop := context.WithCancel(context.Background())
+	patience, giveUp := context.WithCancel(context.Background())
 	produce, mailbox := *producerOf(props), *mailboxOf(props)
-	*producerOf(props) = func(system *actor.ActorSystem) actor.Actor { return head{produce(system), running.Done()} }
-	*mailboxOf(props) = func() actor.Mailbox { return headMailbox{mailbox(), stop} }
+	*producerOf(props) = func(system *actor.ActorSystem) actor.Actor { return head{produce(system), patience} }
+	*mailboxOf(props) = func() actor.Mailbox { return headMailbox{mailbox(), giveUp} }
 }
 
-// A headMailbox tells its head of a Stop that is queued.
+// sendLimit is how long a head goes on waiting at a full mailbox after a Stop. It ends within the 10 s for which a router's Stop waits.
+const sendLimit = 9 * time.Second
+
+// A headMailbox tells its head that a Stop has waited for sendLimit.
 type headMailbox struct {
 	actor.Mailbox
-	stop func()
+	giveUp func()
 }
 
 // PostSystemMessage implements actor.Mailbox.
 func (m headMailbox) PostSystemMessage(msg any) {
-	m.Mailbox.PostSystemMessage(msg)
 	if _, stops := msg.(*actor.Stop); stops {
-		m.stop()
+		time.AfterFunc(sendLimit, m.giveUp)
 	}
+	m.Mailbox.PostSystemMessage(msg)
 }
 
-// A head waits for the sends of each message, which keeps their order. Once a Stop is queued, it waits only for postLimit.
+// A head waits for the sends of each message, which keeps their order. When its Stop is overdue, it passes over full mailboxes, and
+// sends nothing for later messages.
 type head struct {
 	actor.Actor
-	stopping <-chan struct{}
+	patience context.Context // ends when a Stop is overdue
 }
 
 // Receive implements actor.Actor.
@@ -44,31 +49,24 @@ func (h head) Receive(ctx actor.Context) {
 	}
 	out := &outbox{Context: ctx}
 	h.Actor.Receive(out)
-	if len(out.sends) == 0 {
+	if len(out.sends) == 0 || h.patience.Err() != nil {
 		return
 	}
-	if panicked := h.await(out.flush()); panicked != nil {
-		panic(panicked)
-	}
-}
-
-func (h head) await(sent <-chan any) (panicked any) {
 	select {
-	case panicked = <-sent:
-		return panicked
-	case <-h.stopping:
+	case panicked := <-out.flush():
+		if panicked != nil {
+			panic(panicked)
+		}
+	case <-h.patience.Done():
+		out.flushAtOnce()
 	}
-	select {
-	case panicked = <-sent:
-	case <-time.After(postLimit):
-	}
-	return panicked
 }
 
 // An outbox collects what a head sends during one message.
 type outbox struct {
 	actor.Context
 	sends []func()
+	begun atomic.Int64 // how many of sends somebody has taken on
 }
 
 // Send implements actor.Context.
@@ -90,14 +88,30 @@ func (o *outbox) Respond(msg any) {
 	o.Send(o.Sender(), msg)
 }
 
-// flush sends in a goroutine. The channel gets what a send has panicked with, or nil.
+// flush sends in a goroutine, one after another. The channel gets what a send has panicked with, or nil.
 func (o *outbox) flush() <-chan any {
 	sent := make(chan any, 1)
 	go func() {
 		defer func() { sent <- recover() }()
-		for _, send := range o.sends {
-			send()
+		for next := o.begun.Add(1); next <= int64(len(o.sends)); next = o.begun.Add(1) {
+			o.sends[next-1]()
 		}
 	}()
 	return sent
+}
+
+// flushAtOnce makes the remaining sends side by side, and waits up to postLimit for them. It drops their panics, since the head is ending.
+func (o *outbox) flushAtOnce() {
+	limit, cancel := context.WithTimeout(context.Background(), postLimit)
+	defer cancel()
+	var flushes []<-chan any
+	for range int64(len(o.sends)) - o.begun.Load() {
+		flushes = append(flushes, o.flush())
+	}
+	for _, sent := range flushes {
+		select {
+		case <-sent:
+		case <-limit.Done():
+		}
+	}
 }
