@@ -15,8 +15,18 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// maxWaiting is how many messages a router keeps while nobody is active. Further ones become dead letters.
-const maxWaiting = 1024
+// These say how many messages a router keeps. Further ones become dead letters.
+const (
+	maxWaiting       = 1024    // while nobody is active
+	maxWaitingInMove = 1 << 16 // during a stop, and until the door of the next activation is open
+)
+
+func capacity(awaitsDoor bool) int {
+	if awaitsDoor {
+		return maxWaitingInMove
+	}
+	return maxWaiting
+}
 
 // Routers are those of one member. The zero value has none yet.
 type Routers struct {
@@ -40,9 +50,9 @@ func (all *Routers) Close() {
 // of this package: any Proto.Actor code can send to it, and process.Call calls through it. All calls of Router for one instance return the
 // same PID. It ends with the member: Stop and Poison do nothing to it or to the instance, and their futures time out.
 //
-// While nobody is active, or the chosen member has not begun to start, it keeps 1,024 messages, each for process.DefaultTimeout at most. What
-// does not arrive becomes a dead letter. A call that comes at the moment at which the instance fails may get process.ErrNoProc: it was not
-// handled, and may be repeated.
+// It keeps 1,024 messages while nobody is active, and 65,536 while the chosen member has not begun to start, each for process.DefaultTimeout at
+// most. What does not arrive becomes a dead letter. A call that comes at the moment at which the instance fails may get process.ErrNoProc: it
+// was not handled, and may be repeated.
 //
 // In a planned move, the messages that no user code has seen reach the successor, each sender's in their order. Up to 65,536 wait, for up to
 // 70 s of the stop and process.DefaultTimeout after it. So do those that come in the first 6 s after an actor tree has failed, and
@@ -85,6 +95,7 @@ type router struct {
 	near     *door          // the open door of that location, if it is on this member; it saves a lookup
 	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
+	absent   location       // the latest remote door that a knock has not found
 	waiting  []waiting      // the messages that wait, the oldest first
 	draining bool           // a goroutine runs drain
 
@@ -127,14 +138,15 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if !r.over && len(r.waiting) == 0 && r.pass(next) {
 		return
 	}
-	if len(r.waiting) >= r.move.capacity() { // no room to wait for the knocks, so assume that the door is open
-		r.open, _ = r.target.locate()
-		r.mayReturn = r.mayReturn && r.open == r.at
+	at, isActive := r.target.locate()
+	room := capacity(isActive || r.move.isUnderWay())
+	if len(r.waiting) >= room && at != r.absent { // no room to wait for the knocks, so assume that the door is open
+		r.open, r.mayReturn = at, r.mayReturn && at == r.at
 		if r.flush() && r.pass(next) {
 			return
 		}
 	}
-	if r.over || len(r.waiting) >= r.move.capacity() {
+	if r.over || len(r.waiting) >= room {
 		r.giveUp(envelope)
 		return
 	}
@@ -211,7 +223,9 @@ func (r *router) knock(changed <-chan struct{}) {
 		r.open = at
 	case doorClosed:
 		r.hold(at)
-	case doorGone, doorSilent:
+	case doorGone:
+		r.absent = at
+	case doorSilent:
 	}
 }
 

@@ -34,7 +34,7 @@ func across(t *testing.T, f func(c *cluster, send func(from, to int), start func
 	actorstest.Run(t, func(_ *testing.T, here *actor.ActorSystem) {
 		there := actorstest.System()
 		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
-		out, back := make(link, 4096), make(link, 4096)
+		out, back := make(link, 1<<17), make(link, 4096)
 		defer close(out)
 		defer close(back)
 		go out.deliver(process.Connect(there, back), "here:1")
@@ -80,6 +80,44 @@ func TestARouterPassesOnABurstThatItCouldNotKeep(t *testing.T) {
 		actorstest.Sleep(time.Second)
 		if len(*got) != 3000 || !slices.IsSorted(*got) {
 			t.Errorf("%d of 3000 arrived; in order: %v", len(*got), slices.IsSorted(*got))
+		}
+	})
+}
+
+func TestARouterKeepsABurstForAMemberThatHasNotBegunToStart(t *testing.T) {
+	const room = 1 << 16
+	for sent, want := range map[int]int{1025: 1025, room + 10: room} {
+		across(t, func(c *cluster, send func(from, to int), start func(uint64), got *[]int) {
+			c.choose(&activation{epoch: 1})
+			send(0, 1)
+			actorstest.Sleep(time.Millisecond)
+			send(1, sent)
+			actorstest.Sleep(time.Second)
+			start(1)
+			actorstest.Sleep(time.Second)
+			if len(*got) != want || !slices.IsSorted(*got) {
+				t.Errorf("%d of %d arrived, want %d; in order: %v", len(*got), sent, want, slices.IsSorted(*got))
+			}
+		})
+	}
+}
+
+func TestARouterPassesOnMoreThanItCanKeepBeforeItsKnockIsAnswered(t *testing.T) {
+	const sent = 1<<16 + 10
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there, unlink := linkedTo(here, time.Millisecond)
+		defer unlink()
+		c, routers := &cluster{system: there, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		router := active.New(here, "till/app", c, routers).Router()
+		got := 0
+		c.receive(1, func(any) { got++ })
+		for n := range sent {
+			here.Root.Send(router, wrapperspb.Int64(int64(n)))
+		}
+		actorstest.Sleep(time.Second)
+		if got != sent {
+			t.Errorf("%d of %d arrived", got, sent)
 		}
 	})
 }

@@ -24,8 +24,6 @@ import (
 const (
 	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
 	longestMove = 70 * time.Second
-	// maxWaitingInMove replaces maxWaiting during a planned move.
-	maxWaitingInMove = 1 << 16
 	// collectWithin bounds the silence of a former door, and is the least time for any knock.
 	collectWithin = time.Second
 	// knockEvery is the time between two knocks at a closed door.
@@ -53,14 +51,6 @@ func (m move) expiry(w waiting) time.Time {
 		return m.seenAt.Add(process.DefaultTimeout)
 	}
 	return w.since.Add(process.DefaultTimeout)
-}
-
-// capacity returns how many messages may wait.
-func (m move) capacity() int {
-	if m.isUnderWay() {
-		return maxWaitingInMove
-	}
-	return maxWaiting
 }
 
 // A returned is a message that the activation of an epoch has sent back.
