@@ -126,7 +126,7 @@ func (cs *copies) restartsIntact(member model.Member) bool {
 	})
 }
 
-// holdResumption keeps an active that was told to quiesce from being activated again before its data has been judged. If that is not
+// holdResumption keeps an active that has quiesced from being activated again before its data has been judged. If that is not
 // eligible as it is, the unit goes on as after a crash.
 func (t *turn) holdResumption(a *model.Activation) wait {
 	hasData := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).HasData() })
@@ -135,8 +135,6 @@ func (t *turn) holdResumption(a *model.Activation) wait {
 	}
 	name, active := t.mayBeActive(a.Member)
 	switch stage := (Stage{What: ToAnswer, Member: a.Member}); {
-	case !t.ended(a):
-		return activeAwaits(t.call(a.Member) + " has yet to quiesce")
 	case active && t.stayIn(stage):
 		return activeAwaits("the probe of " + name + " at " + a.Member.Name + " has yet to answer")
 	case active || !t.qualifies(a.Member, true):

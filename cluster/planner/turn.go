@@ -166,7 +166,7 @@ func (t *turn) reviewHeld(a *model.Activation) (w wait) {
 	return w
 }
 
-// reviewHandover activates the target once the active has quiesced, or the active again if the target cannot take over.
+// reviewHandover waits until the active has quiesced. It then activates the target, or the active again if the target cannot take over.
 func (t *turn) reviewHandover(a *model.Activation) wait {
 	target := t.order.Target
 	switch {
@@ -176,7 +176,7 @@ func (t *turn) reviewHandover(a *model.Activation) wait {
 		return t.moveAway(a, t.whySentAway(a.Member))
 	case t.choice.Pinned == "" && t.preemptor(a) != nil:
 		return t.moveAway(a, sayPreempted(t.preemptor(a).name))
-	case !t.ended(a) && t.startedOtherwise(a): // a new activation, also of the same member, would hide what is still stopping
+	case !t.ended(a): // a new activation, also of the same member, would hide the stop and lack its handover; the controller has deadlines
 		return wait{kind: forActive}
 	}
 	if w := t.awaitOthers(a); w.blocks() {
@@ -188,9 +188,6 @@ func (t *turn) reviewHandover(a *model.Activation) wait {
 		}
 		t.order.Cause = "" // it has come to nothing
 		return t.activate(a.Member, a, "its successor "+t.call(target)+" cannot take over: "+t.say.unfit(selection.Active, target))
-	}
-	if !t.ended(a) { // its controller has deadlines, and answers quiesced, idle or failed
-		return wait{kind: forActive}
 	}
 	if w := t.awaitCatchUp(a); w.blocks() {
 		return w

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/store"
 )
 
 const (
@@ -64,7 +65,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		if err := n.awaitStopped(ctx); err != nil {
 			problems = append(problems, err)
 		} else {
-			n.routers.Linger(ctx, n.cfg.System)
+			linger(ctx, n)
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}
@@ -83,6 +84,16 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		problems = append(problems, fmt.Errorf("node: not everything has ended: %w", context.Cause(ctx)))
 	}
 	return errors.Join(problems...)
+}
+
+// linger stays for the routers, if they need that. The leader must then give this member no unit, since its agent has ended. An agent that
+// had nothing to hand over has not told the leader of the stop.
+func linger(ctx context.Context, n *Member) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	announce := time.AfterFunc(time.Millisecond, func() { store.Write(ctx, n.dict, []store.Record{store.LeavingRecord(n.member())}) })
+	defer announce.Stop()
+	n.routers.Linger(ctx, n.cfg.System)
 }
 
 // condemned stops the member in order because an application has failed. As long as the others cannot do without its state it stays.

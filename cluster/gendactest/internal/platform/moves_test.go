@@ -216,6 +216,52 @@ func TestTheSuccessorWaitsForASlowStop(t *testing.T) {
 	})
 }
 
+func TestAMoveWhoseTargetDropsOutLosesNothing(t *testing.T) {
+	long.Test(t)
+	for how, dropOut := range map[string]func(c *cell, target string){
+		"is drained": func(c *cell, target string) {
+			_, _ = c.Running()[0].Control().Do(context.Background(), model.Wish{What: model.Drain, Member: target})
+		},
+		"stops": (*cell).stop,
+	} {
+		var takes, given, got atomic.Int64
+		count := actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc {
+			return func(ctx actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+				if _, isNumber := envelope.Message.(*wrapperspb.Int64Value); isNumber {
+					got.Add(1)
+				}
+				next(ctx, envelope)
+			}
+		})
+		playCell(t, withTill(program.Singleton("till", saver(&takes, &given).Configure(count)).On("server")), idle, steady, func(c *cell) {
+			former := activeOf(c, tillUnit)
+			others := slices.DeleteFunc(slices.Clone(servers), func(name string) bool { return name == former })
+			send := func() {
+				for _, name := range others {
+					from, _ := c.process(name)
+					target, _ := from.Active("till")
+					from.System.Root.Send(target.Router(), wrapperspb.Int64(1))
+				}
+				time.Sleep(time.Second)
+			}
+			send()
+			takes.Store(int64(10 * time.Second))
+			via, _ := c.process(former)
+			var move sync.WaitGroup
+			move.Go(func() {
+				_, err := via.Control().Do(context.Background(), model.Wish{What: model.Move, Unit: tillUnit, Member: others[0]})
+				c.want(err != nil, "the move has succeeded, although its target %s", how)
+			})
+			time.Sleep(time.Second)
+			send()
+			dropOut(c, others[0])
+			move.Wait()
+			time.Sleep(time.Second)
+			c.want(got.Load() == 4 && given.Load() == 1, "the target %s: %d of 4 messages have arrived, and %d bytes of the handover", how, got.Load(), given.Load())
+		})
+	}
+}
+
 func TestACommandThatLosesAHandoverFails(t *testing.T) {
 	long.Test(t)
 	for _, what := range []model.Asked{model.Move, model.Restart, model.Drain} {
