@@ -182,6 +182,9 @@ func TestARouterEndsAfterItsBroadcasts(t *testing.T) {
 				"pool":  router.NewRandomPool(1, actor.WithFunc(func(actor.Context) {})),
 				"group": router.NewRandomGroup(),
 			} {
+				if kind == "pool" && strings.Contains(name, "Poison") {
+					continue // that goes to the workers at once
+				}
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 					stop, _ := spawn(t, system, props)
 					defer stop()
@@ -233,20 +236,38 @@ func TestAnOverdueHeadBeginsNoBroadcast(t *testing.T) {
 	})
 }
 
-func TestAPoisonedPoolRefusesLaterMessages(t *testing.T) {
+func TestAPoisonedGroupRefusesMessagesAndOutlastsNoHungRoutee(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		routee, _ := system.ProcessRegistry.Add(&slowProcess{takes: longJob}, "routee")
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRandomGroup(routee))
+		defer stop()
+		group := routerIn(system)
+		system.Root.Send(group, &router.BroadcastMessage{Message: 1})
+		system.Root.Poison(group)
+		if err := system.Root.RequestFuture(group, &router.GetRoutees{}, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			t.Errorf("a request behind the Poison has %v", err)
+		}
+		actorstest.Sleep(20 * time.Second)
+		routeesOf(t, system, group)
+		actorstest.Sleep(longJob)
+	})
+}
+
+func TestTheStopOfATreeWaitsForNoBacklogOfBroadcasts(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var w crew
-		stop, _ := spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(1, w.slowly, actor.WithMailbox(semaphore)))
-		defer stop()
-		pool := routerIn(system)
-		hangAndFill(system, pool)
-		system.Root.Send(pool, &router.BroadcastMessage{Message: 1})
-		system.Root.Poison(pool)
-		err := system.Root.RequestFuture(pool, 1, time.Second).Wait()
-		actorstest.Sleep(longJob)
-		if !errors.Is(err, actor.ErrDeadLetter) || w.handled.Load() != 5 || w.living.Load() != 0 {
-			t.Errorf("%d of 5 messages are handled, %d workers live, and the later request has %v", w.handled.Load(), w.living.Load(), err)
+		stop, _ := startTree(system, "g/a", "top", router.NewRandomPool(1, w.slowly))
+		routee, _ := system.ProcessRegistry.Add(&slowProcess{takes: 300 * time.Millisecond}, "routee")
+		system.Root.Send(routerIn(system), &router.AddRoutee{PID: routee})
+		for n := range 100 {
+			system.Root.Send(routerIn(system), &router.BroadcastMessage{Message: n})
 		}
+		actorstest.Sleep(time.Millisecond)
+		began := time.Now()
+		if stop(); time.Since(began) > time.Second {
+			t.Errorf("the stop has taken %v", time.Since(began))
+		}
+		actorstest.Sleep(time.Second)
 	})
 }
 

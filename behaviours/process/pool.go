@@ -3,6 +3,8 @@ package process
 import (
 	"cmp"
 	"context"
+	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -23,7 +25,7 @@ import (
 //  1. A Touch is answered when every worker has answered one.
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
-//  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
+//  4. Messages are refused until all workers are spawned, once a group router is poisoned, and once the pool stops.
 //  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
 type pool struct {
 	*hostapi.Router
@@ -33,7 +35,7 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
-	isPoisoned atomic.Bool
+	isPoisoned atomic.Bool // set only without workers
 
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
@@ -130,26 +132,31 @@ func (p *pool) PostUserMessage(envelope any) {
 }
 
 func (p *pool) poison() {
-	p.isPoisoned.Store(true)
 	if !p.IsSpawned() { // nothing has been routed
 		p.stopWith(ErrShutdown)
 		return
 	}
-	go p.poisonBehindBroadcasts()
-}
-
-// poisonBehindBroadcasts lets the head work off its mailbox first.
-func (p *pool) poisonBehindBroadcasts() {
-	ctx, cancel := context.WithTimeout(p.running, touchAtMost)
-	defer cancel()
-	_ = Touch(ctx, p.System, p.HeadPID)
 	workers := p.liveWorkers()
 	if len(workers) == 0 {
-		p.stopWith(ErrShutdown)
+		p.isPoisoned.Store(true)
+		go p.stopBehindBroadcasts()
 	}
 	for worker := range workers {
 		p.System.Root.Poison(worker)
 	}
+}
+
+// poisonLimit is the time for which protoactor's Poison waits for a router.
+const poisonLimit = 10 * time.Second
+
+// stopBehindBroadcasts lets the head of a group router work off its mailbox first.
+func (p *pool) stopBehindBroadcasts() {
+	ctx, cancel := context.WithTimeout(p.running, poisonLimit)
+	defer cancel()
+	if errors.Is(Touch(ctx, p.System, p.HeadPID), ErrTimeout) {
+		p.System.Logger().Warn("a poisoned router stops, and drops the broadcasts that still wait", slog.String("actor", p.ID))
+	}
+	p.stopWith(ErrShutdown)
 }
 
 // touchAtMost is longer than the timeout of any start or check, after which the pool is stopped.
