@@ -10,13 +10,16 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
+// leaderWithin is how long a switchover waits for a leader. There is none for a moment whenever leadership is handed over.
+const leaderWithin = time.Second
+
 // Switchover implements node.Node.Switchover, which the command line and the page call.
 func (n *Member) Switchover(ctx context.Context, group string) error {
 	var unit model.Unit
 	if err := unit.UnmarshalText([]byte(group)); err != nil || group == "" {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownGroup, group)
 	}
-	if n.group.View().Leader == (genleader.Member{}) {
+	if n.group.View().Leader == (genleader.Member{}) && !n.UpToDate(ctx, leaderWithin) {
 		return fmt.Errorf("%w: nothing was ordered", admin.ErrNoLeader)
 	}
 	call := admin.CallOf(ctx)
