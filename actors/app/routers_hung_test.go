@@ -167,10 +167,11 @@ func (*slowProcess) Stop(*actor.PID)                   {}
 
 func TestARouterEndsAfterItsBroadcasts(t *testing.T) {
 	const quick = 10 * time.Millisecond
-	stop, poison := (*actor.RootContext).StopFuture, (*actor.RootContext).PoisonFuture
+	stop := func(root *actor.RootContext, pid *actor.PID) error { return root.StopFuture(pid).Wait() }
+	poison := func(root *actor.RootContext, pid *actor.PID) error { return root.PoisonFuture(pid).Wait() }
 	for way, spawn := range spawnWays() {
 		for name, c := range map[string]struct {
-			end   func(*actor.RootContext, *actor.PID) *actor.Future
+			end   func(*actor.RootContext, *actor.PID) error
 			takes []time.Duration // at each routee
 			want  []int64         // how many broadcasts each has at the router's end
 		}{
@@ -200,7 +201,7 @@ func TestARouterEndsAfterItsBroadcasts(t *testing.T) {
 						system.Root.Send(pool, &router.BroadcastMessage{Message: n})
 					}
 					actorstest.Sleep(time.Millisecond)
-					err := c.end(system.Root, pool).Wait()
+					err := c.end(system.Root, pool)
 					var got []int64
 					for _, r := range routees {
 						got = append(got, r.posts.Load())
