@@ -103,7 +103,7 @@ linters:
         linters: [depguard]
       - path: ^cluster/internal/likeness/ # it compares users' programs with and without gendac, and is not built with the race detector
         linters: [depguard]
-      - path: (^|/)routers(_hung)?_test\.go$ # users' trees have routers; these files are not built with the race detector
+      - path: (^|/)routers(_hung|_poison)?_test\.go$ # users' trees have routers; these files are not built with the race detector
         text: protoactor-go/router
         linters: [depguard]
       - path: _test\.go$|^(bench|actors/grain|cluster/banktest)/ # released ways stay tested and measured, and grain.App has no group's name

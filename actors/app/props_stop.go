@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -127,7 +125,7 @@ func (g *mailGuard) beginStop(ordered context.Context, giveUpOrder func(), forWo
 	go func() { // a full mailbox may block the poison
 		g.awaitWork(ordered, forWork)
 		if ordered.Err() == nil {
-			_, _ = process.AwaitEnd(ordered, g.tree.system, top, &actor.PoisonPill{})
+			_, _ = process.AwaitEnd(ordered, g.tree.system, top, process.PromptPoisonPill())
 		}
 		giveUpOrder()
 	}()

@@ -183,9 +183,6 @@ func TestARouterEndsAfterItsBroadcasts(t *testing.T) {
 				"pool":  router.NewRandomPool(1, actor.WithFunc(func(actor.Context) {})),
 				"group": router.NewRandomGroup(),
 			} {
-				if kind == "pool" && strings.Contains(name, "Poison") {
-					continue // that goes to the workers at once
-				}
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 					stop, _ := spawn(t, system, props)
 					defer stop()
@@ -228,11 +225,19 @@ func TestAnOverdueHeadBeginsNoBroadcast(t *testing.T) {
 		for n := range 3 {
 			system.Root.Send(pool, &router.BroadcastMessage{Message: n})
 		}
+		var dead atomic.Int64
+		system.EventStream.Subscribe(func(event any) {
+			if letter, is := event.(*actor.DeadLetterEvent); is {
+				if _, is := letter.Message.(*router.BroadcastMessage); is {
+					dead.Add(1)
+				}
+			}
+		})
 		actorstest.Sleep(time.Millisecond)
 		stop()
 		actorstest.Sleep(longJob)
-		if n := routee.posts.Load(); n != 1 {
-			t.Errorf("the routee has %d broadcasts, want 1", n)
+		if n := routee.posts.Load(); n != 1 || dead.Load() != 2 {
+			t.Errorf("the routee has %d broadcasts, and %d are dead letters, want 1 and 2", n, dead.Load())
 		}
 	})
 }

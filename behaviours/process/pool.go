@@ -3,8 +3,6 @@ package process
 import (
 	"cmp"
 	"context"
-	"errors"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -25,8 +23,9 @@ import (
 //  1. A Touch is answered when every worker has answered one.
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
-//  4. Messages are refused until all workers are spawned, once a group router is poisoned, and once the pool stops.
+//  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
 //  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
+//  6. A Poison comes behind the queued broadcasts and the workers' backlogs. It waits for them as long as they shrink.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -35,13 +34,14 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
-	isPoisoned atomic.Bool // set only without workers
+	isPoisoned atomic.Bool
+	stallLimit atomic.Int64 // the time.Duration of LimitStall; zero means none
 
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
-	overdue     *time.Timer // calls abandonWorkers
+	overdue     *time.Timer // ends the wait of LimitWait
 	wasEmptied  bool        // the latest change of workers was the end of the last one
 	headEnded   bool
 	isOver      bool // the name is free
@@ -117,46 +117,24 @@ func (p *pool) liveWorkers() map[*actor.PID]chan struct{} {
 func (p *pool) PostUserMessage(envelope any) {
 	msg := actor.UnwrapEnvelopeMessage(envelope)
 	_, isTouch := msg.(*actor.Touch)
-	_, isPill := msg.(*actor.PoisonPill)
+	pill, isPill := msg.(*actor.PoisonPill)
 	switch isStopping := p.running.Err() != nil || p.isPoisoned.Load(); {
-	case isStopping && (isTouch || isPill): // their senders watch for the end
+	case isTouch && isStopping, isPill && p.running.Err() != nil: // their senders watch for the end
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
+	case isPill && !p.IsSpawned(): // nothing has been routed
+		p.stopWith(ErrShutdown)
+	case pill == promptPill:
+		p.poisonWorkers()
 	case isPill:
-		p.poison()
+		if !p.isPoisoned.Swap(true) {
+			go p.endBehindBacklog()
+		}
 	case p.IsSpawned() && !isStopping:
 		route(p.System, p.Proxy, p.name, envelope)
 	default:
 		refuseUnrouted(p.System, p.name, envelope)
 	}
-}
-
-func (p *pool) poison() {
-	if !p.IsSpawned() { // nothing has been routed
-		p.stopWith(ErrShutdown)
-		return
-	}
-	workers := p.liveWorkers()
-	if len(workers) == 0 {
-		p.isPoisoned.Store(true)
-		go p.stopBehindBroadcasts()
-	}
-	for worker := range workers {
-		p.System.Root.Poison(worker)
-	}
-}
-
-// poisonLimit is the time for which protoactor's Poison waits for a router.
-const poisonLimit = 10 * time.Second
-
-// stopBehindBroadcasts lets the head of a group router work off its mailbox first.
-func (p *pool) stopBehindBroadcasts() {
-	ctx, cancel := context.WithTimeout(p.running, poisonLimit)
-	defer cancel()
-	if errors.Is(Touch(ctx, p.System, p.HeadPID), ErrTimeout) {
-		p.System.Logger().Warn("a poisoned router stops, and drops the broadcasts that still wait", slog.String("actor", p.ID))
-	}
-	p.stopWith(ErrShutdown)
 }
 
 // touchAtMost is longer than the timeout of any start or check, after which the pool is stopped.

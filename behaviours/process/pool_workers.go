@@ -48,8 +48,11 @@ func (p *pool) workerEnded(worker *actor.PID) {
 	close(ended)
 }
 
+// workerFailed also hears of workers that an earlier pool of this name has abandoned.
 func (p *pool) workerFailed(failure *actor.Failure) {
-	p.stopWith(reasonOf(failure.Reason))
+	if workers := p.liveWorkers(); workers[failure.Who] != nil || len(workers) == 0 { // a spawn function can hide all workers
+		p.stopWith(reasonOf(failure.Reason))
+	}
 	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
 }
 
@@ -59,12 +62,15 @@ func (p *pool) LimitWait(limit time.Duration) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if !p.isOver {
-			p.overdue = time.AfterFunc(limit, p.abandonWorkers)
+			p.overdue = time.AfterFunc(limit, func() {
+				p.abandonWorkers()
+				time.AfterFunc(headLimit, p.escalate)
+			})
 		}
 	})
 }
 
-// abandonWorkers lets the head end without its workers, so that the next pool gets the name. They stop after their present message.
+// abandonWorkers lets the head end without its workers, so that the next pool gets the name.
 func (p *pool) abandonWorkers() {
 	for worker := range p.liveWorkers() {
 		p.System.Logger().Warn("a busy worker of a stopping pool is abandoned", slog.String("actor", worker.GetId()))
@@ -73,7 +79,6 @@ func (p *pool) abandonWorkers() {
 		}
 		p.Head.SendSystemMessage(p.HeadPID, &actor.Terminated{Who: worker})
 	}
-	time.AfterFunc(headLimit, p.escalate)
 }
 
 // headLimit is ample for the end of a head that has no workers left.

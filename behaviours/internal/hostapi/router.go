@@ -36,6 +36,8 @@ func (r *Router) IsSpawned() bool {
 type Pool interface {
 	// LimitWait sets how long the pool waits for its workers once it stops, by a failure or by anybody's Stop.
 	LimitWait(limit time.Duration)
+	// LimitStall sets how long a poisoned pool waits for workers of which none takes a message.
+	LimitStall(limit time.Duration)
 }
 
 // routerFile is the source file of a router's spawn function. The function's name depends on where the compiler has inlined it.

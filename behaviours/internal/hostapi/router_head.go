@@ -35,7 +35,7 @@ func (m headMailbox) PostSystemMessage(msg any) {
 }
 
 // A head waits for the sends of each message, which keeps their order. When its Stop is overdue, it passes over full mailboxes, and
-// sends nothing for later messages.
+// makes dead letters of later messages.
 type head struct {
 	actor.Actor
 	patience context.Context // ends when a Stop is overdue
@@ -49,7 +49,11 @@ func (h head) Receive(ctx actor.Context) {
 	}
 	out := &outbox{Context: ctx}
 	h.Actor.Receive(out)
-	if len(out.sends) == 0 || h.patience.Err() != nil {
+	if len(out.sends) == 0 {
+		return
+	}
+	if h.patience.Err() != nil {
+		ctx.ActorSystem().DeadLetter.SendUserMessage(ctx.Self(), &actor.MessageEnvelope{Message: ctx.Message(), Sender: ctx.Sender()})
 		return
 	}
 	select {
