@@ -22,6 +22,8 @@ const (
 	holdUp      = 30 * time.Second // for the others to catch up, if the caller of Stop sets no deadline
 	leaveWithin = 5 * time.Second  // to say goodbye and to close everything, after the instances have stopped
 	goOvertime  = 5 * time.Second  // for which app actors may wait for their goroutines, on top of a stop timeout
+
+	announceAgain = 50 * time.Millisecond // after a failed write of the record that says that the member leaves
 )
 
 // StopTimeout implements node.Node.StopTimeout.
@@ -91,7 +93,11 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 func linger(ctx context.Context, n *Member) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	announce := time.AfterFunc(time.Millisecond, func() { store.Write(ctx, n.dict, []store.Record{store.LeavingRecord(n.member())}) })
+	announce := time.AfterFunc(time.Millisecond, func() {
+		for ctx.Err() == nil && store.Write(ctx, n.dict, []store.Record{store.LeavingRecord(n.member())})[0].Err != nil {
+			time.Sleep(announceAgain)
+		}
+	})
 	defer announce.Stop()
 	n.routers.Linger(ctx, n.cfg.System)
 }
