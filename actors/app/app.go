@@ -61,7 +61,7 @@ type App interface {
 	// dropped.
 	//
 	// A handover travels only if a successor was chosen before Stop, or if another application of the unit has failed. If this one has
-	// failed, or the unit is halted, has lost its lease, or has no member to go to,
+	// failed, or the unit is halted, has lost its lease, or has no member to go to, the member logs a warning, and
 	// the next Start has none, although its Kind may be Takeover. What must not be lost belongs in Context.Dict.
 	Stop(ctx *Context) (handover []byte, err error)
 

@@ -155,6 +155,9 @@ func (h *shell) step(s state, in input) (state, []effect) {
 		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelError, "a change that no table has: report it as a bug of gendac, with the journal", h.named(slog.String("what", edge.String()))...)
 		h.cfg.Undeclared(edge)
 	}
+	if size := unwantedHandover(s, in.Event); size > 0 {
+		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelWarn, "a handover is dropped: the instance stops without a successor", h.named(slog.Int("bytes", size))...)
+	}
 	return next, fx
 }
 

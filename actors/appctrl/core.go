@@ -282,6 +282,16 @@ func (t *turn) stopped(ev stopped) {
 	t.tell()
 }
 
+// unwantedHandover returns the size of the handover in an event, if a healthy active has been stopped for no successor. A crash and the end
+// of a lease are reported as such.
+func unwantedHandover(s state, ev event) int {
+	isLastStop := s.Phase == Stopping && s.Role == app.Active && s.Err == ""
+	if ev, is := ev.(stopped); is && ev.Gen == s.Gen && isLastStop {
+		return len(ev.Handover)
+	}
+	return 0
+}
+
 // handOver keeps what an active instance left, if it is within bounds. The instance has stopped in either case.
 func (t *turn) handOver(left []byte) {
 	if len(left) > app.MaxHandover {

@@ -109,6 +109,7 @@ type instance struct {
 	quiesced bool // its latest report says so
 
 	unusedHandover uint64 // the epoch of an activation that came with a handover, until the instance runs
+	offered        offer  // the handover in its latest report
 
 	spent uint64 // up to this epoch its controllers have ended, and it is never active again
 	slot  slot   // its report
@@ -248,6 +249,10 @@ func (a *agent) report(i *instance, r model.Report, at time.Time) {
 	r.Member = a.self
 	if r.Phase == model.Running && r.Role == app.Active && r.Epoch >= i.unusedHandover {
 		i.unusedHandover = 0
+	}
+	var dropped int
+	if i.offered, dropped = i.offered.after(r, i.place.order.Epoch); dropped > 0 {
+		a.do(dropHandover{i.name, dropped})
 	}
 	r.HandoverUnused = r.Phase.Over() && i.unusedHandover != 0 && r.Epoch == i.unusedHandover
 	if r.Phase == model.Idle && i.goal.Want == appctrl.Absent && r.Err == "" && a.phase == serving && !i.place.awaited {

@@ -274,6 +274,9 @@ func (l *leader) decide(now time.Time) {
 	if len(plan.Overlooked) > 0 {
 		l.do(overlooked{plan.Overlooked})
 	}
+	for _, s := range plan.Dropped {
+		l.do(dropHandover{s})
+	}
 	for _, w := range plan.Wishes {
 		l.told[w.ID] = w
 	}

@@ -138,15 +138,18 @@ type (
 	complain struct{ what string } // tells people
 	// overlooked tells people of planner.Plan.Overlooked.
 	overlooked struct{ units []model.Unit }
+	// dropHandover tells people of one of planner.Plan.Dropped.
+	dropHandover struct{ model.Step }
 )
 
-func (write) effect()      {}
-func (wake) effect()       {}
-func (withhold) effect()   {}
-func (fence) effect()      {}
-func (note) effect()       {}
-func (complain) effect()   {}
-func (overlooked) effect() {}
+func (write) effect()        {}
+func (wake) effect()         {}
+func (withhold) effect()     {}
+func (fence) effect()        {}
+func (note) effect()         {}
+func (complain) effect()     {}
+func (overlooked) effect()   {}
+func (dropHandover) effect() {}
 
 func (e write) String() string {
 	text := fmt.Sprintf("write #%d in term %d", e.gen, e.term)

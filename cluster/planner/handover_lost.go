@@ -31,6 +31,27 @@ func handoverLoss(p progress, last *model.Activation, defined map[string]spec.Ap
 	return loss
 }
 
+// droppedHandovers returns a step for each handover of the stored order that no instance has run with, and that the next activation lacks.
+func droppedHandovers(stored progress, next *model.Activation) (steps []model.Step) {
+	last := stored.last()
+	if last == nil || len(last.Handover) == 0 || last == next {
+		return nil
+	}
+	for _, name := range stored.of.runOf(last) {
+		r, answered := stored.of.report(last.Member, name, last.Epoch)
+		isStarting := r.Phase == model.Starting && r.Err == ""
+		isUnused := !answered || r.HandoverUnused || isStarting
+		isPassedOn := next != nil && len(next.Handover[name]) > 0
+		if len(last.Handover[name]) > 0 && isUnused && !isPassedOn {
+			steps = append(steps, model.Step{
+				Unit: stored.of.name, What: fmt.Sprintf("the handover of %s, %d bytes", name, len(last.Handover[name])),
+				Why: last.Member.String() + " was given it, and has not reported that it runs",
+			})
+		}
+	}
+	return steps
+}
+
 // withLosses returns a wish that has just been done, with the handovers that its moves have lost. It stays done, because a drain has to hold.
 func withLosses(w model.Wish, covered iter.Seq[*unit]) model.Wish {
 	empties := w.What.Empties() || w.What == model.Bar

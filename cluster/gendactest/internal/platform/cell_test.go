@@ -61,6 +61,7 @@ func playCell(t *testing.T, w way, r row, m moment, scene func(*cell)) {
 	site := platform.Site{
 		Spec:    newCell().configure(servers[0], former).Spec.With(members), // what c shares has to be made in virtual time
 		Program: func(name string) node.Config { return c.configure(name, former) },
+		Logs:    w.logs,
 	}
 	if *showLogs {
 		site.Logs = t.Output()

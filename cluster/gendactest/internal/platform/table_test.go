@@ -3,6 +3,7 @@ package platform_test
 import (
 	"context"
 	"flag"
+	"io"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -73,6 +74,8 @@ type way struct {
 	mend func(*cell)
 	// onServers is true if only servers run the code, so that a release is forced on them too.
 	onServers bool
+	// logs, which may be nil, gets the members' logs.
+	logs io.Writer
 }
 
 // A release is the program of one process, with its callers.
