@@ -93,13 +93,19 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 func linger(ctx context.Context, n *Member) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	announce := time.AfterFunc(time.Millisecond, func() {
-		for ctx.Err() == nil && store.Write(ctx, n.dict, []store.Record{store.LeavingRecord(n.member())})[0].Err != nil {
-			time.Sleep(announceAgain)
-		}
-	})
+	announce := time.AfterFunc(time.Millisecond, func() { announceLeaving(ctx, n.dict, n.member()) })
 	defer announce.Stop()
 	n.routers.Linger(ctx, n.cfg.System)
+}
+
+// announceLeaving tries until the record is stored, or ctx ends.
+func announceLeaving(ctx context.Context, dict store.Writer, member model.Member) {
+	for ctx.Err() == nil && store.Write(ctx, dict, []store.Record{store.LeavingRecord(member)})[0].Err != nil {
+		select {
+		case <-ctx.Done():
+		case <-time.After(announceAgain):
+		}
+	}
 }
 
 // condemned stops the member in order because an application has failed. As long as the others cannot do without its state it stays.
