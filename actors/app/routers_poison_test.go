@@ -61,30 +61,33 @@ func countWarnings(system *actor.ActorSystem, word string) *atomic.Int64 {
 func TestAPoisonedPoolWaitsOnlyForWorkersThatGetOn(t *testing.T) {
 	slowJobs := slices.Repeat([]time.Duration{20 * time.Second}, 6)
 	for name, c := range map[string]struct {
-		child    supervisor.Child
-		jobs     []time.Duration // of one worker
-		ends     time.Duration
-		warnings int64
+		child supervisor.Child
+		jobs  []time.Duration // of one worker
+		ends  time.Duration
 	}{
-		"a hung worker":           {jobs: []time.Duration{longJob}, ends: 26 * time.Second, warnings: 1},
-		"transient":               {supervisor.Child{Restart: supervisor.Transient}, []time.Duration{longJob}, 26 * time.Second, 1},
+		"a short backlog":         {jobs: []time.Duration{9 * time.Second}, ends: 9 * time.Second},
+		"a hung worker":           {jobs: []time.Duration{longJob}, ends: 26 * time.Second},
+		"transient":               {supervisor.Child{Restart: supervisor.Transient}, []time.Duration{longJob}, 26 * time.Second},
 		"a long backlog":          {jobs: slowJobs, ends: 2 * time.Minute},
-		"a hang behind a backlog": {jobs: append(slowJobs, longJob), ends: 2*time.Minute + 25*time.Second, warnings: 1},
-		"a longer Shutdown":       {supervisor.Child{Shutdown: time.Minute}, []time.Duration{longJob}, 62 * time.Second, 1},
-		"no limit for a Shutdown": {supervisor.Child{Shutdown: supervisor.Infinity}, []time.Duration{longJob}, longJob, 1},
-		"no restart waits for it": {supervisor.Child{Restart: supervisor.Temporary}, []time.Duration{longJob}, longJob, 1},
+		"a hang behind a backlog": {jobs: append(slowJobs, longJob), ends: 2*time.Minute + 25*time.Second},
+		"a longer Shutdown":       {supervisor.Child{Shutdown: time.Minute}, []time.Duration{longJob}, 62 * time.Second},
+		"no limit for a Shutdown": {supervisor.Child{Shutdown: supervisor.Infinity}, []time.Duration{longJob}, longJob},
+		"no restart waits for it": {supervisor.Child{Restart: supervisor.Temporary}, []time.Duration{longJob}, longJob},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 				var w crew
-				warnings := countWarnings(system, "busy worker")
+				warnings := countWarnings(system, "poisoned router is still busy")
 				c.child.ID, c.child.Props = "child", router.NewRoundRobinPool(2, w.slowly)
 				stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{c.child}}))
 				defer stop()
 				pool := routerIn(system)
 				worker, ended := routeesOf(t, system, pool)[0], endOf(system, pool)
 				for _, job := range c.jobs {
-					system.Root.Send(worker, job)
+					system.Root.Send(worker, func() {
+						time.Sleep(job)
+						system.Root.Send(worker, struct{}{}) // as a reply would, this keeps the queue at its length
+					})
 				}
 				system.Root.Send(worker, 1)
 				system.Root.Poison(pool)
@@ -99,7 +102,7 @@ func TestAPoisonedPoolWaitsOnlyForWorkersThatGetOn(t *testing.T) {
 					routeesOf(t, system, pool)
 				}
 				actorstest.Sleep(longJob)
-				if w.handled.Load() != 1 || warnings.Load() != c.warnings {
+				if w.handled.Load() != 1 || (warnings.Load() == 1) != (c.ends > 10*time.Second) {
 					t.Errorf("the last job was done %d times, with %d warnings", w.handled.Load(), warnings.Load())
 				}
 			})
@@ -109,25 +112,92 @@ func TestAPoisonedPoolWaitsOnlyForWorkersThatGetOn(t *testing.T) {
 
 func TestThePanicOfAnAbandonedWorkerSparesTheNextPool(t *testing.T) {
 	for name, end := range map[string]func(*actor.RootContext, *actor.PID){"Poison": (*actor.RootContext).Poison, "Stop": (*actor.RootContext).Stop} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var w crew
-			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly))
-			defer stop()
-			pool := routerIn(system)
-			system.Root.Send(pool, func() {
-				time.Sleep(time.Minute)
-				panic("at last")
+		for _, way := range []string{"supervised", "supervised in a tree"} {
+			t.Run(name+", "+way, func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var w crew
+					warnings := countWarnings(system, "has panicked after")
+					stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(1, w.slowly))
+					defer stop()
+					pool := routerIn(system)
+					system.Root.Send(pool, func() {
+						time.Sleep(time.Minute)
+						panic("at last")
+					})
+					actorstest.Sleep(time.Millisecond)
+					end(system.Root, pool)
+					actorstest.Sleep(40 * time.Second)
+					next := routeesOf(t, system, pool)
+					actorstest.Sleep(time.Minute)
+					if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 1 || warnings.Load() != 1 {
+						t.Errorf("the workers are %v, want %v; %d live, with %d warnings", last, next, w.living.Load(), warnings.Load())
+					}
+				})
 			})
-			actorstest.Sleep(time.Millisecond)
-			end(system.Root, pool)
-			actorstest.Sleep(40 * time.Second)
-			next := routeesOf(t, system, pool)
-			actorstest.Sleep(time.Minute)
-			if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 1 {
-				t.Errorf("%s: the workers are %v, want %v, and %d live", name, last, next, w.living.Load())
+		}
+	}
+}
+
+func TestAbandonedWorkersStopWithTheirSupervisor(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly))
+		pool := routerIn(system)
+		system.Root.Send(pool, time.Minute)
+		system.Root.Send(pool, 1)
+		system.Root.Poison(pool)
+		actorstest.Sleep(40 * time.Second)
+		stop()
+		actorstest.Sleep(time.Minute)
+		if w.handled.Load() != 0 || w.living.Load() != 0 {
+			t.Errorf("%d jobs were begun after the supervisor's end, and %d workers live", w.handled.Load(), w.living.Load())
+		}
+	})
+}
+
+func TestAPoisonedPoolOutlastsNoHungChildOfAWorker(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var children crew
+		parent := actor.WithFunc(func(c actor.Context) {
+			if job, is := c.Message().(time.Duration); is {
+				c.Send(c.Spawn(actor.PropsFromFunc(children.Receive)), job)
 			}
 		})
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, parent))
+		defer stop()
+		pool := routerIn(system)
+		system.Root.Send(pool, longJob)
+		actorstest.Sleep(time.Second)
+		system.Root.Poison(pool)
+		actorstest.Sleep(27 * time.Second)
+		routeesOf(t, system, pool)
+		actorstest.Sleep(longJob)
+	})
+}
+
+// A forgetfulMailbox drops the first pill.
+type forgetfulMailbox struct {
+	actor.Mailbox
+	hasDropped atomic.Bool
+}
+
+func (m *forgetfulMailbox) PostUserMessage(msg any) {
+	if _, isPill := msg.(*actor.PoisonPill); !isPill || m.hasDropped.Swap(true) {
+		m.Mailbox.PostUserMessage(msg)
 	}
+}
+
+func TestAPoolEndsAlthoughAMailboxDropsItsPill(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		forgetful := actor.WithMailbox(func() actor.Mailbox { return &forgetfulMailbox{Mailbox: actor.Unbounded()()} })
+		_, _ = spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(2, w.slowly, forgetful))
+		system.Root.Poison(routerIn(system))
+		actorstest.Sleep(11 * time.Second)
+		if w.living.Load() != 0 || routerIn(system) != nil {
+			t.Errorf("%d workers live", w.living.Load())
+		}
+	})
 }
 
 // Whatever a supervised pool has to do at its Poison, each job is done once, and the next pool answers before a hung job is over.

@@ -25,7 +25,7 @@ import (
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
 //  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
-//  6. A Poison comes behind the queued broadcasts and the workers' backlogs. It waits for them as long as they shrink.
+//  6. A Poison comes behind the queued broadcasts and the workers' backlogs. It waits for as long as messages are being taken.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -53,8 +53,9 @@ func newPool(router *hostapi.Router) actor.Process {
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
 	p.Head.SendSystemMessage(p.HeadPID, &actor.Watch{Watcher: p.name})
-	head := p.HeadPID.GetId()
-	p.System.ProcessRegistry.LocalPIDs.GetBucket(head).Set(head, &headTap{Process: p.Head, pool: p})
+	head, tap := p.HeadPID.GetId(), &headTap{Process: p.Head, pool: p}
+	p.System.ProcessRegistry.LocalPIDs.GetBucket(head).Set(head, tap)
+	hostapi.Pin(p.HeadPID, tap) // an abandoned worker reports to this pool, not to the next one of its name
 	return p.proc
 }
 
@@ -125,7 +126,7 @@ func (p *pool) PostUserMessage(envelope any) {
 	case isPill && !p.IsSpawned(): // nothing has been routed
 		p.stopWith(ErrShutdown)
 	case pill == promptPill:
-		p.poisonWorkers()
+		p.poisonWorkers(touchAtMost) // a tree has a deadline of its own, and would count a second pill as a lost message
 	case isPill:
 		if !p.isPoisoned.Swap(true) {
 			go p.endBehindBacklog()

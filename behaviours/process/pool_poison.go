@@ -1,9 +1,10 @@
 package process
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -23,56 +24,64 @@ func (p *pool) LimitStall(limit time.Duration) { p.stallLimit.Store(int64(limit)
 // poisonLimit is the time for which protoactor's Poison waits for a router.
 const poisonLimit = 10 * time.Second
 
-// endBehindBacklog carries out a Poison. Abandoned workers get no Stop, so they still work off their backlogs.
+// endBehindBacklog carries out a Poison.
 func (p *pool) endBehindBacklog() {
+	warning := time.AfterFunc(poisonLimit, func() {
+		p.System.Logger().Warn("a poisoned router is still busy, and refuses messages", slog.String("actor", p.ID))
+	})
+	context.AfterFunc(p.running, func() { warning.Stop() })
 	broadcasting, allSent := context.WithTimeout(p.running, touchAtMost)
 	go func() {
 		defer allSent()
 		_ = Touch(broadcasting, p.System, p.HeadPID)
 	}()
-	if stalls(broadcasting, poisonLimit, func() int { return backlogOf(p.Head) }) {
+	if stalls(broadcasting, poisonLimit, func() uint64 { return hostapi.Taken(p.Head) }) {
 		p.System.Logger().Warn("a poisoned router stops, and drops the broadcasts that still wait", slog.String("actor", p.ID))
 	}
-	p.poisonWorkers()
-	switch limit := time.Duration(p.stallLimit.Load()); {
-	case !stalls(p.running, cmp.Or(limit, poisonLimit), p.workLeft):
-	case limit == 0:
-		p.System.Logger().Warn("a poisoned pool refuses messages, and waits for a busy worker", slog.String("actor", p.ID))
-	default:
+	p.poisonWorkers(poisonLimit)
+	if limit := time.Duration(p.stallLimit.Load()); limit > 0 && stalls(p.running, limit, p.takenByWorkers) {
+		p.stopWithParent(slices.Collect(maps.Keys(p.liveWorkers())))
 		p.abandonWorkers()
 		p.stopWith(ErrUnknown)
 	}
 }
 
 // poisonWorkers ends the pool with its last worker, and a group router at once.
-func (p *pool) poisonWorkers() {
+func (p *pool) poisonWorkers(againAfter time.Duration) {
 	workers := p.liveWorkers()
 	if len(workers) == 0 {
 		p.stopWith(ErrShutdown)
 	}
-	for worker := range workers {
-		go p.System.Root.Poison(worker) // one full mailbox must not hold up the others
+	for worker, ended := range workers {
+		go p.poisonUntil(ended, worker, againAfter) // a worker with a full mailbox must not hold up the pills of other workers
 	}
 }
 
-// workLeft counts the live workers, and the messages that wait for them.
-func (p *pool) workLeft() (count int) {
+// poisonUntil repeats the pill, since a mailbox may drop messages.
+func (p *pool) poisonUntil(ended <-chan struct{}, worker *actor.PID, againAfter time.Duration) {
+	for {
+		p.System.Root.Poison(worker)
+		select {
+		case <-ended:
+			return
+		case <-p.running.Done():
+			return
+		case <-time.After(againAfter):
+		}
+	}
+}
+
+// takenByWorkers changes whenever a worker begins a message, or ends.
+func (p *pool) takenByWorkers() (sum uint64) {
 	for worker := range p.liveWorkers() {
 		proc, _ := p.System.ProcessRegistry.Get(worker)
-		count += 1 + backlogOf(proc)
+		sum += hostapi.Taken(proc)
 	}
-	return count
+	return sum
 }
 
-func backlogOf(proc actor.Process) int {
-	if mailbox := hostapi.MailboxOf(proc); mailbox != nil {
-		return mailbox.UserMessageCount()
-	}
-	return 0
-}
-
-// stalls returns true when a count has not fallen for the time of limit, or false when ctx ends.
-func stalls(ctx context.Context, limit time.Duration, count func() int) bool {
+// stalls returns true when a count has stood still for the time of limit, or false when ctx ends.
+func stalls(ctx context.Context, limit time.Duration, count func() uint64) bool {
 	look := time.NewTicker(time.Second)
 	defer look.Stop()
 	for before, since := count(), time.Now(); time.Since(since) < limit; {
@@ -81,11 +90,38 @@ func stalls(ctx context.Context, limit time.Duration, count func() int) bool {
 			return false
 		case <-look.C:
 		}
-		now := count()
-		if now < before {
-			since = time.Now()
+		if now := count(); now != before {
+			before, since = now, time.Now()
 		}
-		before = now
 	}
 	return true
 }
+
+// stopWithParent lets abandoned workers go on with their backlogs until the pool's parent has ended.
+func (p *pool) stopWithParent(workers []*actor.PID) {
+	p.mu.Lock()
+	parent := p.parent
+	p.mu.Unlock()
+	p.plane.monitor(watcher{ref: p.plane.newRef(), pid: parent, proc: &orphans{p.System, workers}}, parent)
+}
+
+// orphans are abandoned workers, which the one Down of a monitor stops.
+type orphans struct {
+	system  *actor.ActorSystem
+	workers []*actor.PID
+}
+
+// SendUserMessage takes the Down.
+func (o *orphans) SendUserMessage(*actor.PID, any) {
+	for _, worker := range o.workers {
+		if proc, lives := o.system.ProcessRegistry.Get(worker); lives {
+			proc.Stop(worker)
+		}
+	}
+}
+
+// SendSystemMessage implements actor.Process.
+func (*orphans) SendSystemMessage(*actor.PID, any) {}
+
+// Stop implements actor.Process.
+func (*orphans) Stop(*actor.PID) {}

@@ -48,11 +48,12 @@ func (p *pool) workerEnded(worker *actor.PID) {
 	close(ended)
 }
 
-// workerFailed also hears of workers that an earlier pool of this name has abandoned.
 func (p *pool) workerFailed(failure *actor.Failure) {
-	if workers := p.liveWorkers(); workers[failure.Who] != nil || len(workers) == 0 { // a spawn function can hide all workers
-		p.stopWith(reasonOf(failure.Reason))
+	if p.reason() != nil { // the parent hears only of the first reason
+		p.System.Logger().Warn("a worker has panicked after its pool began to stop",
+			slog.String("actor", failure.Who.GetId()), slog.Any("panic", failure.Reason))
 	}
+	p.stopWith(reasonOf(failure.Reason))
 	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
 }
 

@@ -62,7 +62,7 @@ func (front Front) Option(props *actor.Props) {
 	*spawnerOf(props) = func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		if isRouter {
 			s := &routerSpawn{SpawnerContext: parent, front: front, router: &Router{System: system, ID: id, Spawned: make(chan struct{})}}
-			return s.run(spawn, props)
+			return s.run(spawn, new(*props).Configure(countMessages))
 		}
 		pid, err := spawn(system, id, props, parent)
 		if err == nil {
@@ -107,7 +107,7 @@ func init() {
 		}
 		s.router.Proxy, _ = system.ProcessRegistry.GetLocal(s.router.ID)
 		system.ProcessRegistry = s.router.System.ProcessRegistry // the proxy keeps the copy
-		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, actor.WithOnInit(s.takeName)), s.SpawnerContext)
+		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, countMessages, actor.WithOnInit(s.takeName)), s.SpawnerContext)
 		if err != nil {
 			s.giveUp()
 		}
