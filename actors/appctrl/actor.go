@@ -172,9 +172,10 @@ func (h *shell) stop(ctx actor.Context) (input, bool) {
 }
 
 // takeTurnUnasked bounds the wait for a turn after a stop from outside, since the parent that gives turns may have ended. The later
-// instances get their time to stop first.
+// instances get their time to stop first. The role ends at once, because that parent would also have told of the end of the lease.
 func (h *shell) takeTurnUnasked(ctx actor.Context) {
 	if h.asked && h.waits == ToStop {
+		h.role.leave()
 		process.After(ctx, h.cfg.Limits.Order.Later, Admit{Ticket: h.ticket})
 	}
 }

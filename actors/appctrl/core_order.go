@@ -12,7 +12,8 @@ import (
 //  2. Before App.Stop or Demote, it is Quiescing or Stopping with Waits set to ToStop. If it leaves as planned, its Context stays
 //     active during the wait, because later instances still use it. After a crash or the end of the lease, the Context is left at once.
 //  3. Each wait has a new ticket. Admit ends the wait with that ticket, and no other.
-//  4. No deadline runs during a wait. The deadlines of the other instances bound it. After a stop from outside, Order.Later does.
+//  4. No deadline runs during a wait. The deadlines of the other instances bound it. After a stop from outside, Order.Later does,
+//     and the Context is left at once.
 
 // A Wait is what an instance needs its turn for.
 type Wait uint8

@@ -288,5 +288,15 @@ func (r *run) end() {
 		case <-time.After(time.Minute):
 		}
 	}
-	time.Sleep(time.Minute) // for timers that were left behind
+	time.Sleep(time.Minute + longestTurnWait(r.spec, r.units)) // for timers that were left behind
+}
+
+// longestTurnWait is how long an application of an ordered unit may wait for its turn to stop, after its member has ended.
+func longestTurnWait(s *spec.Spec, units *spec.Units) (longest time.Duration) {
+	for _, u := range units.All {
+		if u.Ordered && len(u.Run) > 1 {
+			longest = max(longest, u.OrderOf(0, func(name string) spec.Application { return s.Applications[name] }).Later)
+		}
+	}
+	return longest
 }
