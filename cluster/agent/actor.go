@@ -282,7 +282,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case complain:
 		h.Logger.Error("a report was refused", slog.String("reason", e.what))
 	case dropHandover:
-		h.Logger.Warn("a handover is dropped: no successor has taken it", slog.String("instance", e.instance.String()), slog.Int("bytes", e.size))
+		h.Logger.Warn("a handover is dropped: this member knows of no successor that has it", slog.String("instance", e.instance.String()), slog.Int("bytes", e.size))
 	case quit:
 		if len(e.left) > 0 {
 			process.Exit(ctx, fmt.Errorf("%w: %s", ErrNotStopped, names(e.left)))

@@ -125,7 +125,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 	case overlooked:
 		h.Logger.Warn("the planner has overlooked a unit, which is a bug in gendac", slog.String("unit", e.units[0].String()), slog.Int("items", len(e.units)))
 	case dropHandover:
-		h.Logger.Warn("a handover is dropped: its successor has not started", slog.String("unit", e.Unit.String()), slog.String("what", e.What), slog.String("reason", e.Why))
+		h.Logger.Warn("a handover is dropped: no successor runs with it", slog.String("unit", e.Unit.String()), slog.String("what", e.What), slog.String("reason", e.Why))
 	case note:
 		for _, s := range e.steps {
 			h.Logger.Info("planned", slog.String("unit", s.Unit.String()), slog.String("what", s.What), slog.String("reason", s.Why))

@@ -3,6 +3,7 @@ package planner
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/gendac/gendac/cluster/model"
@@ -31,22 +32,29 @@ func handoverLoss(p progress, last *model.Activation, defined map[string]spec.Ap
 	return loss
 }
 
-// droppedHandovers returns a step for each handover of the stored order that no instance has run with, and that the next activation lacks.
+// droppedHandovers returns a step for each handover that is lost when next replaces the last activation of the stored order.
 func droppedHandovers(stored progress, next *model.Activation) (steps []model.Step) {
 	last := stored.last()
-	if last == nil || len(last.Handover) == 0 || last == next {
+	if last == nil || last == next {
 		return nil
+	}
+	var passedOn map[string][]byte
+	if next != nil {
+		passedOn = next.Handover
+	}
+	drop := func(name string, state []byte, why string) {
+		if len(state) > 0 {
+			steps = append(steps, model.Step{Unit: stored.of.name, What: fmt.Sprintf("the handover of %s, %d bytes", name, len(state)), Why: why})
+		}
 	}
 	for _, name := range stored.of.runOf(last) {
 		r, answered := stored.of.report(last.Member, name, last.Epoch)
-		isStarting := r.Phase == model.Starting && r.Err == ""
-		isUnused := !answered || r.HandoverUnused || isStarting
-		isPassedOn := next != nil && len(next.Handover[name]) > 0
-		if len(last.Handover[name]) > 0 && isUnused && !isPassedOn {
-			steps = append(steps, model.Step{
-				Unit: stored.of.name, What: fmt.Sprintf("the handover of %s, %d bytes", name, len(last.Handover[name])),
-				Why: last.Member.String() + " was given it, and has not reported that it runs",
-			})
+		isUnused := !answered || r.HandoverUnused || r.Phase == model.Starting
+		switch {
+		case len(passedOn[name]) == 0 && isUnused:
+			drop(name, last.Handover[name], last.Member.Name+" was given it, and has not reported that it runs")
+		case next != nil && next.Epoch > last.Epoch && !slices.Contains(stored.of.runOf(next), name):
+			drop(name, passedOn[name], "the unit no longer has that application")
 		}
 	}
 	return steps

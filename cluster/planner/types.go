@@ -94,7 +94,7 @@ type Plan struct {
 	EpochsErased uint64
 	// Overlooked are units that only a recheck has changed, or at which the plan was cut short. Either is a mistake of the planner.
 	Overlooked []model.Unit
-	// Dropped are the handovers that Changes take out of their orders, although no instance has run with them.
+	// Dropped are the handovers with which no instance has run, or will.
 	Dropped []model.Step
 }
 
