@@ -175,27 +175,57 @@ func TestAPoisonedPoolOutlastsNoHungChildOfAWorker(t *testing.T) {
 	})
 }
 
-// A forgetfulMailbox drops the first pill.
-type forgetfulMailbox struct {
+// A pillCount is a mailbox that counts pills, and drops the first few.
+type pillCount struct {
 	actor.Mailbox
-	hasDropped atomic.Bool
+	drops int64
+	seen  *atomic.Int64
 }
 
-func (m *forgetfulMailbox) PostUserMessage(msg any) {
-	if _, isPill := msg.(*actor.PoisonPill); !isPill || m.hasDropped.Swap(true) {
+func (m pillCount) PostUserMessage(msg any) {
+	if _, isPill := msg.(*actor.PoisonPill); !isPill || m.seen.Add(1) > m.drops {
 		m.Mailbox.PostUserMessage(msg)
 	}
 }
 
-func TestAPoolEndsAlthoughAMailboxDropsItsPill(t *testing.T) {
+func TestAPillIsRepeatedOnlyIfItsMailboxHasDroppedIt(t *testing.T) {
+	for drops := range int64(3) {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			var pills atomic.Int64
+			counting := actor.WithMailbox(func() actor.Mailbox { return pillCount{actor.Unbounded()(), drops, &pills} })
+			_, _ = spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(1, w.slowly, counting))
+			worker := routeesOf(t, system, routerIn(system))[0]
+			for range 3 {
+				system.Root.Send(worker, 15*time.Second)
+			}
+			system.Root.Poison(routerIn(system))
+			for tick := range 90 {
+				actorstest.Sleep(time.Second)
+				system.Root.Send(worker, tick)
+			}
+			if w.living.Load() != 0 || pills.Load() != drops+1 {
+				t.Errorf("with %d drops there were %d pills, and %d workers live", drops, pills.Load(), w.living.Load())
+			}
+		})
+	}
+}
+
+func TestAnAbandonedWorkerLearnsThatItsParentHasEnded(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		var w crew
-		forgetful := actor.WithMailbox(func() actor.Mailbox { return &forgetfulMailbox{Mailbox: actor.Unbounded()()} })
-		_, _ = spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(2, w.slowly, forgetful))
+		answer := make(chan error, 1)
+		asker := actor.WithFunc(func(c actor.Context) {
+			if job, is := c.Message().(time.Duration); is {
+				time.Sleep(job)
+				answer <- c.RequestFuture(c.Parent(), &router.GetRoutees{}, time.Second).Wait()
+			}
+		})
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, asker))
+		defer stop()
+		system.Root.Send(routerIn(system), time.Minute)
 		system.Root.Poison(routerIn(system))
-		actorstest.Sleep(11 * time.Second)
-		if w.living.Load() != 0 || routerIn(system) != nil {
-			t.Errorf("%d workers live", w.living.Load())
+		if err := <-answer; !errors.Is(err, actor.ErrDeadLetter) {
+			t.Errorf("its request has %v", err)
 		}
 	})
 }

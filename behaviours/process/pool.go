@@ -126,7 +126,7 @@ func (p *pool) PostUserMessage(envelope any) {
 	case isPill && !p.IsSpawned(): // nothing has been routed
 		p.stopWith(ErrShutdown)
 	case pill == promptPill:
-		p.poisonWorkers(touchAtMost) // a tree has a deadline of its own, and would count a second pill as a lost message
+		p.poisonWorkers()
 	case isPill:
 		if !p.isPoisoned.Swap(true) {
 			go p.endBehindBacklog()

@@ -38,7 +38,7 @@ func (p *pool) endBehindBacklog() {
 	if stalls(broadcasting, poisonLimit, func() uint64 { return hostapi.Taken(p.Head) }) {
 		p.System.Logger().Warn("a poisoned router stops, and drops the broadcasts that still wait", slog.String("actor", p.ID))
 	}
-	p.poisonWorkers(poisonLimit)
+	p.poisonWorkers()
 	if limit := time.Duration(p.stallLimit.Load()); limit > 0 && stalls(p.running, limit, p.takenByWorkers) {
 		p.stopWithParent(slices.Collect(maps.Keys(p.liveWorkers())))
 		p.abandonWorkers()
@@ -47,26 +47,31 @@ func (p *pool) endBehindBacklog() {
 }
 
 // poisonWorkers ends the pool with its last worker, and a group router at once.
-func (p *pool) poisonWorkers(againAfter time.Duration) {
+func (p *pool) poisonWorkers() {
 	workers := p.liveWorkers()
 	if len(workers) == 0 {
 		p.stopWith(ErrShutdown)
 	}
 	for worker, ended := range workers {
-		go p.poisonUntil(ended, worker, againAfter) // a worker with a full mailbox must not hold up the pills of other workers
+		go p.poisonUntil(ended, worker) // a worker with a full mailbox must not hold up the pills of other workers
 	}
 }
 
-// poisonUntil repeats the pill, since a mailbox may drop messages.
-func (p *pool) poisonUntil(ended <-chan struct{}, worker *actor.PID, againAfter time.Duration) {
-	for {
-		p.System.Root.Poison(worker)
+// poisonUntil repeats the pill if the worker has got past its place in the queue, since a mailbox may drop messages. An earlier repeat
+// would push a job out of such a mailbox.
+func (p *pool) poisonUntil(ended <-chan struct{}, worker *actor.PID) {
+	proc, _ := p.System.ProcessRegistry.Get(worker)
+	for place := uint64(0); ; {
+		if hostapi.Taken(proc) >= place {
+			p.System.Root.Poison(worker)
+			place = hostapi.Accepted(proc) + 2 // one message may be between the queue and the count
+		}
 		select {
 		case <-ended:
 			return
 		case <-p.running.Done():
 			return
-		case <-time.After(againAfter):
+		case <-time.After(poisonLimit):
 		}
 	}
 }

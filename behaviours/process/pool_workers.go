@@ -26,6 +26,18 @@ func (t *headTap) SendSystemMessage(pid *actor.PID, msg any) {
 	t.Process.SendSystemMessage(pid, msg)
 }
 
+// SendUserMessage makes a dead letter of what an abandoned worker sends to its former parent.
+func (t *headTap) SendUserMessage(pid *actor.PID, msg any) {
+	t.pool.mu.Lock()
+	hasEnded := t.pool.headEnded
+	t.pool.mu.Unlock()
+	if hasEnded {
+		t.pool.System.DeadLetter.SendUserMessage(pid, msg)
+		return
+	}
+	t.Process.SendUserMessage(pid, msg)
+}
+
 func (p *pool) addWorker(worker *actor.PID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -24,6 +24,14 @@ func Taken(proc actor.Process) uint64 {
 	return 0
 }
 
+// Accepted returns Taken, and with it the messages that wait.
+func Accepted(proc actor.Process) uint64 {
+	if m, counts := MailboxOf(proc).(*countedMailbox); counts {
+		return uint64(max(m.UserMessageCount(), 0)) + m.taken.Load()
+	}
+	return 0
+}
+
 type countedMailbox struct {
 	actor.Mailbox
 	taken atomic.Uint64
