@@ -51,6 +51,7 @@ type Planner struct {
 	refuted   set // units in which that has failed, and that do not run by it
 	aging     set // units of which a standby could start by the present one
 	rearming  set // units of which a standby is told to, and does not stand by yet
+	unnoted   set // units that the sets of rollouts lack, because their orders have been on their way to the dictionary since Follow
 	trials    trials
 
 	auto   autoBalance
@@ -104,7 +105,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 		wanted: units, kept: len(units.All), others: map[model.Unit]*unit{},
 		touched: newSet(n), unsettled: newSet(n), lacking: newSet(n), settlers: newSet(n), alarming: newSet(n), withdrawing: newSet(n), fencing: newSet(n),
 		waiting: newSet(n), queued: newSet(n), outdated: newSet(n), renewable: newSet(n), underway: newSet(n), refuted: newSet(n), aging: newSet(n), rearming: newSet(n),
-		recount: true, limited: newSet(n), claimants: newSet(n), trials: newTrials(n),
+		recount: true, limited: newSet(n), claimants: newSet(n), unnoted: newSet(n), trials: newTrials(n),
 	}
 	for range p.roster.Seats {
 		p.naming = append(p.naming, newSet(n))

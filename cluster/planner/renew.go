@@ -56,6 +56,7 @@ func (p progress) refutation() (f model.Failure, refuted bool) {
 func (p *Planner) noteRenewal(u *unit) {
 	stored := u.stored(&p.census)
 	_, refuted := stored.refutation()
+	p.unnoted.put(u.index, false)
 	p.outdated.put(u.index, u.isOutdated())
 	isStalled := stored.isStalled(p.claims)
 	if isStalled { // the unit counts again once the claim has ended
@@ -145,7 +146,7 @@ func (t *turn) whyNotRenewed() string {
 func (p *Planner) renewal(of span) pacing.Renewal {
 	return pacing.Renewal{
 		Units: of.end - of.first, Underway: p.underway.in(of) >= 0, Refuted: p.refuted.in(of) >= 0, Rearming: p.rearming.count(of),
-		StandbyTrial: p.trials.standbys.pending(of), ActiveTrial: p.trials.actives.pending(of),
+		StandbyTrial: p.trials.standbys.pending(of), ActiveTrial: p.trials.actives.pending(of), Incomplete: p.unnoted.in(of) >= 0,
 	}
 }
 

@@ -8,6 +8,7 @@ type Renewal struct {
 	StandbyTrial bool // its first renewed standby has yet to prove healthy
 	ActiveTrial  bool // the same for its first renewed active
 	Rearming     int  // units whose renewed standby does not stand by yet
+	Incomplete   bool // nothing is known yet of one of its units
 }
 
 // standbyPart is one in how many units of a group may have a standby that starts anew.
@@ -15,7 +16,7 @@ const standbyPart = 10
 
 // StandbyRoom returns how many more units may begin to renew a standby now.
 func (r Renewal) StandbyRoom() int {
-	if r.Refuted || r.StandbyTrial {
+	if r.Incomplete || r.Refuted || r.StandbyTrial {
 		return 0
 	}
 	return max(1, r.Units/standbyPart) - r.Rearming
@@ -23,5 +24,6 @@ func (r Renewal) StandbyRoom() int {
 
 // MayRenewActive reports whether the next active may start by the changed definition. One of a group does at a time.
 func (r Renewal) MayRenewActive() bool {
-	return !r.Underway && !r.Refuted && !r.StandbyTrial && !r.ActiveTrial
+	isOnTrial := r.StandbyTrial || r.ActiveTrial
+	return !r.Incomplete && !r.Underway && !r.Refuted && !isOnTrial
 }
