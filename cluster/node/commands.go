@@ -36,9 +36,6 @@ func (c *Config) runCommands(given Config, survived func(osproc.Survivor)) agent
 	c.Outputs = cmp.Or(c.Outputs, &osproc.Outputs{})
 	given.DataDir = c.DataDir
 	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), survived}
-	for _, found := range osproc.Survivors(run.sockets) {
-		survived(found)
-	}
 	c.guardDir = model.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
 		if client := clients.In(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {

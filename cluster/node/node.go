@@ -77,6 +77,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	outlived := &survivors{}
 	preflight := cfg.runCommands(given, outlived.add)
+	outlived.dir = cfg.guardDir.Path
 	own, err := store.NewSpecification(cfg.Spec)
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}

@@ -17,6 +17,8 @@ import (
 
 // survivors are the services that seem to have outlived their commands.
 type survivors struct {
+	dir string // the member's osproc.Config.StateDir; empty if it runs no commands
+
 	mu    sync.Mutex
 	all   []survivor                // this member's own
 	heard map[string]heardListeners // by the name of a member that is out of contact
@@ -36,7 +38,19 @@ type survivor struct {
 func (s *survivors) add(found osproc.Survivor) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.all = append(s.all, survivor{found, time.Now()})
+	if !slices.ContainsFunc(s.all, func(known survivor) bool { return known.Instance == found.Instance && known.Listens() }) {
+		s.all = append(s.all, survivor{found, time.Now()})
+	}
+}
+
+// look adds the survivors of the member's former process. One look is not enough: their commands may end after this process has begun.
+func (s *survivors) look() {
+	if s.dir == "" {
+		return
+	}
+	for _, found := range osproc.Survivors(s.dir) {
+		s.add(found)
+	}
 }
 
 // hear replaces the report of a member's guard.
@@ -55,6 +69,7 @@ func (s *survivors) hear(member string, all []laststop.Listener, now time.Time) 
 
 // anyListens reports whether one of this member's own survivors still listens.
 func (s *survivors) anyListens() bool {
+	s.look()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.ContainsFunc(s.all, survivor.Listens)
@@ -62,6 +77,7 @@ func (s *survivors) anyListens() bool {
 
 // alarms has one for each socket that still listens, and forgets the others.
 func (s *survivors) alarms(now time.Time) (alarms []admin.Alarm) {
+	s.look()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = slices.DeleteFunc(s.all, func(found survivor) bool { return !found.Listens() })

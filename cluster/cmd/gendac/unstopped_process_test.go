@@ -431,6 +431,7 @@ func TestAServiceThatStillListensIsAnAlarm(t *testing.T) {
 		"not an earlier socket":      {field: "ready: {connect: ADDR}", listensFirst: true},
 		"not the socket of its heir": {field: "ready: {connect: ADDR}", anew: true},
 		"after its member's death":   {field: "ready: {connect: ADDR}", restarts: true},
+		"after a slow end":           {field: "ready: {connect: ADDR}\n    on_stop: [sleep, '2']\n    on_lost: [sleep, '2']", restarts: true},
 		"of an adopted command":      {field: "ready: {connect: ADDR}", restarts: true, adopts: true},
 		"while its member is dead":   {field: "ready: {connect: ADDR}", loses: syscall.SIGKILL},
 		"while its member is paused": {field: "ready: {connect: ADDR}", loses: syscall.SIGSTOP},
