@@ -14,8 +14,8 @@ import (
 
 var promptPill = &actor.PoisonPill{}
 
-// PromptPoisonPill returns the PoisonPill that ends the top actor of an application; programs have no use for it. A router does not wait for
-// its queued broadcasts, as it does at any other pill.
+// PromptPoisonPill returns the PoisonPill that ends the top actor of an application; programs have no use for it. A router waits for its
+// queued broadcasts at any other pill, but not at this one.
 func PromptPoisonPill() *actor.PoisonPill { return promptPill }
 
 // LimitStall implements hostapi.Pool.
@@ -64,7 +64,7 @@ func (p *pool) poisonUntil(ended <-chan struct{}, worker *actor.PID) {
 	for place := uint64(0); ; {
 		if hostapi.Taken(proc) >= place {
 			p.System.Root.Poison(worker)
-			place = hostapi.Accepted(proc) + 2 // one message may be between the queue and the count
+			place = hostapi.Accepted(proc) + 2 // past the pill, even if the worker has dequeued a message that is not counted yet
 		}
 		select {
 		case <-ended:

@@ -8,8 +8,8 @@ import (
 
 // An offer is a handover that an instance has reported. The leader takes it from that report when it gives the next activation.
 type offer struct {
-	epoch uint64 // of the activation that has left it
-	size  int    // zero if there is none
+	epoch uint64 // the epoch of the activation that has returned the handover
+	size  int    // the handover's bytes; zero if the report has no handover
 }
 
 // after returns the offer that stands after a report, and the size of one that the report withdraws too early. ordered is the epoch of the

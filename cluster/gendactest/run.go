@@ -288,7 +288,7 @@ func (r *run) end() {
 		case <-time.After(time.Minute):
 		}
 	}
-	time.Sleep(time.Minute + longestTurnWait(r.spec, r.units)) // for timers that were left behind
+	time.Sleep(time.Minute + longestTurnWait(r.spec, r.units)) // this sleep lets the timers of ended members fire
 }
 
 // longestTurnWait is how long an application of an ordered unit may wait for its turn to stop, after its member has ended.

@@ -51,7 +51,7 @@ type Planner struct {
 	refuted   set // units in which that has failed, and that do not run by it
 	aging     set // units of which a standby could start by the present one
 	rearming  set // units of which a standby is told to, and does not stand by yet
-	unnoted   set // units that the sets of rollouts lack, because their orders have been on their way to the dictionary since Follow
+	unnoted   set // units that have had no pass since Follow, because their orders are being stored; a rollout waits for them
 	trials    trials
 
 	auto   autoBalance
