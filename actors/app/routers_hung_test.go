@@ -242,21 +242,33 @@ func TestAnOverdueHeadBeginsNoBroadcast(t *testing.T) {
 	})
 }
 
-func TestAPoisonedGroupRefusesMessagesAndOutlastsNoHungRoutee(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		routee, _ := system.ProcessRegistry.Add(&slowProcess{takes: longJob}, "routee")
-		stop, _ := spawnWays()["supervised"](t, system, router.NewRandomGroup(routee))
-		defer stop()
-		group := routerIn(system)
-		system.Root.Send(group, &router.BroadcastMessage{Message: 1})
-		system.Root.Poison(group)
-		if err := system.Root.RequestFuture(group, &router.GetRoutees{}, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-			t.Errorf("a request behind the Poison has %v", err)
-		}
-		actorstest.Sleep(20 * time.Second)
-		routeesOf(t, system, group)
-		actorstest.Sleep(longJob)
-	})
+func TestAPoisonedGroupWaitsForASlowRouteeUntilItIsStopped(t *testing.T) {
+	for isStopped, want := range map[bool]int64{false: 3, true: 1} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			slow := &slowProcess{takes: longJob}
+			routee, _ := system.ProcessRegistry.Add(slow, "routee")
+			stop, _ := spawnWays()["supervised"](t, system, router.NewRandomGroup(routee))
+			defer stop()
+			group := routerIn(system)
+			for n := range 3 {
+				system.Root.Send(group, &router.BroadcastMessage{Message: n})
+			}
+			system.Root.Poison(group)
+			actorstest.Sleep(time.Minute)
+			if err := system.Root.RequestFuture(group, &router.GetRoutees{}, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+				t.Errorf("a request behind the Poison has %v", err)
+			}
+			if isStopped {
+				system.Root.Stop(group)
+				actorstest.Sleep(11 * time.Second)
+				routeesOf(t, system, group)
+			}
+			actorstest.Sleep(3 * longJob)
+			if routeesOf(t, system, group); slow.posts.Load() != want {
+				t.Errorf("the routee has %d broadcasts, want %d", slow.posts.Load(), want)
+			}
+		})
+	}
 }
 
 func TestTheStopOfATreeWaitsForNoBacklogOfBroadcasts(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,6 +18,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -58,52 +60,90 @@ func countWarnings(system *actor.ActorSystem, word string) *atomic.Int64 {
 	return &w.n
 }
 
-func TestAPoisonedPoolWaitsOnlyForWorkersThatGetOn(t *testing.T) {
-	slowJobs := slices.Repeat([]time.Duration{20 * time.Second}, 6)
+// The program poisons its pool, and ends everything as soon as it hears of the pool's end.
+func TestAPoisonedPoolFinishesJobsOfAnyLength(t *testing.T) {
+	for name, spec := range map[string]supervisor.Spec{
+		"permanent":   {Children: []supervisor.Child{{}}},
+		"transient":   {Children: []supervisor.Child{{Restart: supervisor.Transient}}},
+		"temporary":   {Children: []supervisor.Child{{Restart: supervisor.Temporary}}},
+		"one for all": {Strategy: supervisor.OneForAll, Children: []supervisor.Child{{}}},
+	} {
+		for _, job := range []time.Duration{time.Second, 40 * time.Second, longJob} {
+			t.Run(fmt.Sprint(name, ", ", job), func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var w crew
+					warnings := countWarnings(system, "poisoned router is still busy")
+					spec.Children[0].ID, spec.Children[0].Props = "child", router.NewRoundRobinPool(1, w.slowly)
+					stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(spec))
+					defer stop()
+					pool := routerIn(system)
+					ended := endOf(system, pool)
+					for n := range 5 {
+						system.Root.Send(pool, job)
+						system.Root.Send(pool, n)
+					}
+					system.Root.Poison(pool)
+					if err := system.Root.RequestFuture(pool, 2, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+						t.Errorf("a request behind the Poison has %v", err)
+					}
+					for tick := 0; ended() == 0 && tick < 4000; tick++ {
+						if w.living.Load() > 1 {
+							t.Fatal("the next pool works beside the poisoned one")
+						}
+						actorstest.Sleep(time.Second)
+					}
+					if w.handled.Load() != 5 || ended() != 5*job || (warnings.Load() == 1) != (job > time.Second) {
+						t.Errorf("%d of 5 jobs are done at the end, after %v, with %d warnings", w.handled.Load(), ended(), warnings.Load())
+					}
+					actorstest.Sleep(time.Second) // the next pool is being spawned
+				})
+			})
+		}
+	}
+}
+
+func TestTheWatchersOfAPoolWaitForItsAbandonedWorkers(t *testing.T) {
+	stop := func(root *actor.RootContext, pool, _ *actor.PID) { root.Stop(pool) }
+	fail := func(root *actor.RootContext, _, idle *actor.PID) { root.Send(idle, "a bad message") }
 	for name, c := range map[string]struct {
-		child supervisor.Child
-		jobs  []time.Duration // of one worker
-		ends  time.Duration
+		end        func(root *actor.RootContext, pool, idle *actor.PID)
+		isPoisoned bool
+		panicsAt   any
 	}{
-		"a short backlog":         {jobs: []time.Duration{9 * time.Second}, ends: 9 * time.Second},
-		"a hung worker":           {jobs: []time.Duration{longJob}, ends: 26 * time.Second},
-		"transient":               {supervisor.Child{Restart: supervisor.Transient}, []time.Duration{longJob}, 26 * time.Second},
-		"a long backlog":          {jobs: slowJobs, ends: 2 * time.Minute},
-		"a hang behind a backlog": {jobs: append(slowJobs, longJob), ends: 2*time.Minute + 25*time.Second},
-		"a longer Shutdown":       {supervisor.Child{Shutdown: time.Minute}, []time.Duration{longJob}, 62 * time.Second},
-		"no limit for a Shutdown": {supervisor.Child{Shutdown: supervisor.Infinity}, []time.Duration{longJob}, longJob},
-		"no restart waits for it": {supervisor.Child{Restart: supervisor.Temporary}, []time.Duration{longJob}, longJob},
+		"a Stop":                {end: stop},
+		"a Stop after a Poison": {end: stop, isPoisoned: true},
+		"a panic":               {end: fail},
+		"a panic in Stopping":   {end: stop, panicsAt: &actor.Stopping{}},
+		"a panic in Stopped":    {end: stop, panicsAt: &actor.Stopped{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 				var w crew
-				warnings := countWarnings(system, "poisoned router is still busy")
-				c.child.ID, c.child.Props = "child", router.NewRoundRobinPool(2, w.slowly)
-				stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{c.child}}))
+				var panics atomic.Int64
+				worker := actor.WithFunc(func(ctx actor.Context) {
+					if reflect.TypeOf(ctx.Message()) == reflect.TypeOf(c.panicsAt) && panics.Add(1) <= 2 {
+						panic("in its stop")
+					}
+					w.Receive(ctx)
+				})
+				stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, worker))
 				defer stop()
 				pool := routerIn(system)
-				worker, ended := routeesOf(t, system, pool)[0], endOf(system, pool)
-				for _, job := range c.jobs {
-					system.Root.Send(worker, func() {
-						time.Sleep(job)
-						system.Root.Send(worker, struct{}{}) // as a reply would, this keeps the queue at its length
-					})
+				workers, ended := routeesOf(t, system, pool), endOf(system, pool)
+				system.Root.Send(workers[0], time.Minute)
+				if c.isPoisoned {
+					system.Root.Poison(pool)
 				}
-				system.Root.Send(worker, 1)
-				system.Root.Poison(pool)
-				if err := system.Root.RequestFuture(pool, 2, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-					t.Errorf("a request behind the Poison has %v", err)
+				actorstest.Sleep(time.Millisecond)
+				c.end(system.Root, pool, workers[1])
+				if reason, _ := process.AwaitEnd(t.Context(), system, pool, nil); !errors.Is(reason, process.ErrKilled) {
+					t.Errorf("a monitor has %v", reason)
 				}
-				actorstest.Sleep(c.ends + 2*time.Second)
-				if took := ended(); (took - c.ends).Abs() > time.Second {
-					t.Errorf("the pool has ended after %v, want %v", took, c.ends)
-				}
-				if c.child.Restart != supervisor.Temporary {
-					routeesOf(t, system, pool)
-				}
-				actorstest.Sleep(longJob)
-				if w.handled.Load() != 1 || (warnings.Load() == 1) != (c.ends > 10*time.Second) {
-					t.Errorf("the last job was done %d times, with %d warnings", w.handled.Load(), warnings.Load())
+				actorstest.Sleep(time.Second)
+				routeesOf(t, system, pool)
+				actorstest.Sleep(time.Minute)
+				if ended() != time.Minute {
+					t.Errorf("the watcher has heard after %v, and the job took a minute", ended())
 				}
 			})
 		})
@@ -111,34 +151,32 @@ func TestAPoisonedPoolWaitsOnlyForWorkersThatGetOn(t *testing.T) {
 }
 
 func TestThePanicOfAnAbandonedWorkerSparesTheNextPool(t *testing.T) {
-	for name, end := range map[string]func(*actor.RootContext, *actor.PID){"Poison": (*actor.RootContext).Poison, "Stop": (*actor.RootContext).Stop} {
-		for _, way := range []string{"supervised", "supervised in a tree"} {
-			t.Run(name+", "+way, func(t *testing.T) {
-				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-					var w crew
-					warnings := countWarnings(system, "has panicked after")
-					stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(1, w.slowly))
-					defer stop()
-					pool := routerIn(system)
-					system.Root.Send(pool, func() {
-						time.Sleep(time.Minute)
-						panic("at last")
-					})
-					actorstest.Sleep(time.Millisecond)
-					end(system.Root, pool)
-					actorstest.Sleep(40 * time.Second)
-					next := routeesOf(t, system, pool)
-					actorstest.Sleep(time.Minute)
-					if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 1 || warnings.Load() != 1 {
-						t.Errorf("the workers are %v, want %v; %d live, with %d warnings", last, next, w.living.Load(), warnings.Load())
-					}
+	for _, way := range []string{"supervised", "supervised in a tree"} {
+		t.Run(way, func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var w crew
+				warnings := countWarnings(system, "has panicked after")
+				stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(1, w.slowly))
+				defer stop()
+				pool := routerIn(system)
+				system.Root.Send(pool, func() {
+					time.Sleep(time.Minute)
+					panic("at last")
 				})
+				actorstest.Sleep(time.Millisecond)
+				system.Root.Stop(pool)
+				actorstest.Sleep(40 * time.Second)
+				next := routeesOf(t, system, pool)
+				actorstest.Sleep(time.Minute)
+				if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 1 || warnings.Load() != 1 {
+					t.Errorf("the workers are %v, want %v; %d live, with %d warnings", last, next, w.living.Load(), warnings.Load())
+				}
 			})
-		}
+		})
 	}
 }
 
-func TestAbandonedWorkersStopWithTheirSupervisor(t *testing.T) {
+func TestAPoisonedPoolStopsWithItsSupervisor(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var w crew
 		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly))
@@ -155,7 +193,7 @@ func TestAbandonedWorkersStopWithTheirSupervisor(t *testing.T) {
 	})
 }
 
-func TestAPoisonedPoolOutlastsNoHungChildOfAWorker(t *testing.T) {
+func TestAStopEndsAPoisonedPoolBesideAWorkersHungChild(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var children crew
 		parent := actor.WithFunc(func(c actor.Context) {
@@ -169,13 +207,15 @@ func TestAPoisonedPoolOutlastsNoHungChildOfAWorker(t *testing.T) {
 		system.Root.Send(pool, longJob)
 		actorstest.Sleep(time.Second)
 		system.Root.Poison(pool)
+		actorstest.Sleep(time.Minute)
+		system.Root.Stop(pool)
 		actorstest.Sleep(27 * time.Second)
 		routeesOf(t, system, pool)
 		actorstest.Sleep(longJob)
 	})
 }
 
-// A pillCount is a mailbox that counts pills, and drops the first few.
+// A pillCount is a mailbox that counts pills, and drops the first few. Like actor.BoundedDropping, it takes those for waiting.
 type pillCount struct {
 	actor.Mailbox
 	drops int64
@@ -186,6 +226,10 @@ func (m pillCount) PostUserMessage(msg any) {
 	if _, isPill := msg.(*actor.PoisonPill); !isPill || m.seen.Add(1) > m.drops {
 		m.Mailbox.PostUserMessage(msg)
 	}
+}
+
+func (m pillCount) UserMessageCount() int {
+	return m.Mailbox.UserMessageCount() + int(min(m.seen.Load(), m.drops))
 }
 
 func TestAPillIsRepeatedOnlyIfItsMailboxHasDroppedIt(t *testing.T) {
@@ -200,10 +244,7 @@ func TestAPillIsRepeatedOnlyIfItsMailboxHasDroppedIt(t *testing.T) {
 				system.Root.Send(worker, 15*time.Second)
 			}
 			system.Root.Poison(routerIn(system))
-			for tick := range 90 {
-				actorstest.Sleep(time.Second)
-				system.Root.Send(worker, tick)
-			}
+			actorstest.Sleep(50 * time.Second)
 			if w.living.Load() != 0 || pills.Load() != drops+1 {
 				t.Errorf("with %d drops there were %d pills, and %d workers live", drops, pills.Load(), w.living.Load())
 			}
@@ -223,14 +264,15 @@ func TestAnAbandonedWorkerLearnsThatItsParentHasEnded(t *testing.T) {
 		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, asker))
 		defer stop()
 		system.Root.Send(routerIn(system), time.Minute)
-		system.Root.Poison(routerIn(system))
+		actorstest.Sleep(time.Millisecond)
+		system.Root.Stop(routerIn(system))
 		if err := <-answer; !errors.Is(err, actor.ErrDeadLetter) {
 			t.Errorf("its request has %v", err)
 		}
 	})
 }
 
-// Whatever a supervised pool has to do at its Poison, each job is done once, and the next pool answers before a hung job is over.
+// Whatever a supervised pool has to do at its Poison, each job is done once, and the next pool answers afterwards.
 func TestAPoisonedPoolDoesEachJobOnceAndComesBack(t *testing.T) {
 	for seed := range uint64(200) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -256,19 +298,18 @@ func TestAPoisonedPoolDoesEachJobOnceAndComesBack(t *testing.T) {
 				for _, worker := range workers {
 					if draw.IntN(3) == 0 {
 						system.Root.Send(worker, job(time.Hour))
-						want, broadcasts = want+1, min(broadcasts, 4) // more would wait at its mailbox, and be dropped
+						want++
 					}
 				}
 				for range broadcasts {
-					system.Root.Send(pool, &router.BroadcastMessage{Message: job(time.Duration(draw.IntN(9000)) * time.Millisecond)})
+					system.Root.Send(pool, &router.BroadcastMessage{Message: job(time.Duration(draw.IntN(40000)) * time.Millisecond)})
 					want += size
 				}
 				system.Root.Poison(pool)
-				actorstest.Sleep(3 * time.Minute)
+				actorstest.Sleep(2 * time.Hour)
 				if next := routeesOf(t, system, pool); len(next) != size || slices.Contains(workers, next[0]) {
 					t.Errorf("the next pool has the workers %v", next)
 				}
-				actorstest.Sleep(2 * time.Hour)
 				if done.Load() != int64(want) || w.living.Load() != int64(size) {
 					t.Errorf("%d of %d jobs are done, and %d workers live, want %d", done.Load(), want, w.living.Load(), size)
 				}

@@ -25,7 +25,8 @@ import (
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
 //  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
-//  6. A Poison comes behind the queued broadcasts and the workers' backlogs. It waits for as long as messages are being taken.
+//     Its parent then hears of its end, and its monitors get ErrKilled. Its watchers hear when those workers have ended too.
+//  6. A Poison comes behind the queued broadcasts and the workers' backlogs, however long they take.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -35,11 +36,11 @@ type pool struct {
 	cancel  context.CancelCauseFunc
 
 	isPoisoned atomic.Bool
-	stallLimit atomic.Int64 // the time.Duration of LimitStall; zero means none
 
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
+	failed      map[*actor.PID]struct{}      // the workers that have panicked; after a panic in its stop, a worker never reports its end
 	watchers    []*actor.PID
 	overdue     *time.Timer // ends the wait of LimitWait
 	wasEmptied  bool        // the latest change of workers was the end of the last one
@@ -49,7 +50,7 @@ type pool struct {
 
 func newPool(router *hostapi.Router) actor.Process {
 	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
-	p.proc = actor.NewActorProcess(p)
+	p.proc, p.failed = actor.NewActorProcess(p), map[*actor.PID]struct{}{}
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
 	p.Head.SendSystemMessage(p.HeadPID, &actor.Watch{Watcher: p.name})
@@ -90,16 +91,26 @@ func (p *pool) finish() {
 	p.System.ProcessRegistry.Remove(p.pid)
 	p.plane.fire(p.proc, p.reason())
 	p.mu.Lock()
-	watchers := p.watchers
-	p.watchers, p.isOver = nil, true
+	p.isOver = true
 	if p.overdue != nil {
 		p.overdue.Stop()
 	}
 	p.mu.Unlock()
-	for _, watcher := range watchers {
+	p.tellWatchers()
+	p.tellEnd(p.parent)
+}
+
+// tellWatchers reports the pool's end, unless an abandoned worker is still at work.
+func (p *pool) tellWatchers() {
+	p.mu.Lock()
+	var due []*actor.PID
+	if p.isOver && len(p.workers) == len(p.failed) {
+		due, p.watchers = p.watchers, nil
+	}
+	p.mu.Unlock()
+	for _, watcher := range due {
 		p.tellEnd(watcher)
 	}
-	p.tellEnd(p.parent)
 }
 
 func (p *pool) tellEnd(to *actor.PID) {

@@ -249,7 +249,7 @@ func (h *shell) nurseryOf(c Child) *process.Nursery {
 }
 
 // bear spawns an incarnation and enters it. Begun is called in the child's turn.
-func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, name string, declared *Child, begun func()) error {
+func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, name string, shutdown time.Duration, begun func()) error {
 	child, err := nursery.Spawn(ctx, name, begun)
 	if err != nil {
 		return err
@@ -258,7 +258,7 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 	h.current.put(rec.gen, rec)
 	h.byPID[child.PID] = rec
 	if child.Plain() {
-		limitWait(ctx.ActorSystem(), child.PID, declared)
+		limitWait(ctx.ActorSystem(), child.PID, shutdown)
 		ctx.Request(child.PID, hostapi.StartTouch)
 	}
 	return nil
@@ -268,17 +268,11 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 const minWorkerWait = 25 * time.Second
 
 // limitWait gives a router's pool a deadline for its end. The supervisor hears of a worker's panic, or of another's Stop, only by that end.
-// After the supervisor's own Stop, Shutdown runs out first. A poisoned pool has a deadline only if a restart waits for its end.
-func limitWait(system *actor.ActorSystem, child *actor.PID, declared *Child) {
+// After the supervisor's own Stop, Shutdown runs out first.
+func limitWait(system *actor.ActorSystem, child *actor.PID, shutdown time.Duration) {
 	proc, _ := system.ProcessRegistry.Get(child)
-	router, isPool := hostapi.MailboxOf(proc).(hostapi.Pool)
-	if !isPool || declared.Shutdown == Infinity {
-		return
-	}
-	limit := max(declared.Shutdown+time.Second, minWorkerWait)
-	router.LimitWait(limit)
-	if declared.Restart != Temporary {
-		router.LimitStall(limit)
+	if router, isPool := hostapi.MailboxOf(proc).(hostapi.Pool); isPool && shutdown != Infinity {
+		router.LimitWait(max(shutdown+time.Second, minWorkerWait))
 	}
 }
 

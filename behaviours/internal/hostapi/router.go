@@ -36,8 +36,6 @@ func (r *Router) IsSpawned() bool {
 type Pool interface {
 	// LimitWait sets how long the pool waits for its workers once it stops, by a failure or by anybody's Stop.
 	LimitWait(limit time.Duration)
-	// LimitStall sets how long a poisoned pool waits for workers of which none takes a message.
-	LimitStall(limit time.Duration)
 }
 
 // routerFile is the source file of a router's spawn function. The function's name depends on where the compiler has inlined it.
@@ -62,7 +60,7 @@ func (front Front) Option(props *actor.Props) {
 	*spawnerOf(props) = func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		if isRouter {
 			s := &routerSpawn{SpawnerContext: parent, front: front, router: &Router{System: system, ID: id, Spawned: make(chan struct{})}}
-			return s.run(spawn, new(*props).Configure(countMessages))
+			return s.run(spawn, new(*props).Configure(showIdleness))
 		}
 		pid, err := spawn(system, id, props, parent)
 		if err == nil {
@@ -107,7 +105,7 @@ func init() {
 		}
 		s.router.Proxy, _ = system.ProcessRegistry.GetLocal(s.router.ID)
 		system.ProcessRegistry = s.router.System.ProcessRegistry // the proxy keeps the copy
-		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, countMessages, actor.WithOnInit(s.takeName)), s.SpawnerContext)
+		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, actor.WithOnInit(s.takeName)), s.SpawnerContext)
 		if err != nil {
 			s.giveUp()
 		}
