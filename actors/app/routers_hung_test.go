@@ -255,7 +255,7 @@ func TestAPoisonedGroupWaitsForASlowRouteeUntilItIsStopped(t *testing.T) {
 			}
 			system.Root.Poison(group)
 			actorstest.Sleep(time.Minute)
-			if err := system.Root.RequestFuture(group, &router.GetRoutees{}, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			if err := system.Root.RequestFuture(group, 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("a request behind the Poison has %v", err)
 			}
 			if isStopped {
@@ -289,12 +289,12 @@ func TestTheStopOfATreeWaitsForNoBacklogOfBroadcasts(t *testing.T) {
 	})
 }
 
-func TestAStoppedPoolWithABusyWorkerHasItsLimit(t *testing.T) {
+func TestOnlyItsSupervisorAbandonsAStoppedPool(t *testing.T) {
 	for name, c := range map[string]struct {
 		stop func(*actor.ActorSystem)
 		want string
 	}{
-		"by a stranger": {func(s *actor.ActorSystem) { s.Root.Stop(routerIn(s)) }, "started ended restarting started"},
+		"by a stranger": {func(s *actor.ActorSystem) { s.Root.Stop(routerIn(s)) }, "started"},
 		"by its supervisor": {func(s *actor.ActorSystem) {
 			go supervisor.TerminateChild(context.Background(), s, s.NewLocalPID("top"), "child") //nolint:errcheck // the call ends before the child
 		}, "started abandoned"},

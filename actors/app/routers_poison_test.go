@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -18,7 +17,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
-	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -72,7 +70,7 @@ func TestAPoisonedPoolFinishesJobsOfAnyLength(t *testing.T) {
 			t.Run(fmt.Sprint(name, ", ", job), func(t *testing.T) {
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 					var w crew
-					warnings := countWarnings(system, "poisoned router is still busy")
+					warnings := countWarnings(system, "is still busy")
 					spec.Children[0].ID, spec.Children[0].Props = "child", router.NewRoundRobinPool(1, w.slowly)
 					stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(spec))
 					defer stop()
@@ -86,6 +84,7 @@ func TestAPoisonedPoolFinishesJobsOfAnyLength(t *testing.T) {
 					if err := system.Root.RequestFuture(pool, 2, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 						t.Errorf("a request behind the Poison has %v", err)
 					}
+					routeesOf(t, system, pool)
 					for tick := 0; ended() == 0 && tick < 4000; tick++ {
 						if w.living.Load() > 1 {
 							t.Fatal("the next pool works beside the poisoned one")
@@ -102,51 +101,63 @@ func TestAPoisonedPoolFinishesJobsOfAnyLength(t *testing.T) {
 	}
 }
 
-func TestTheWatchersOfAPoolWaitForItsAbandonedWorkers(t *testing.T) {
-	stop := func(root *actor.RootContext, pool, _ *actor.PID) { root.Stop(pool) }
-	fail := func(root *actor.RootContext, _, idle *actor.PID) { root.Send(idle, "a bad message") }
-	for name, c := range map[string]struct {
-		end        func(root *actor.RootContext, pool, idle *actor.PID)
-		isPoisoned bool
-		panicsAt   any
-	}{
-		"a Stop":                {end: stop},
-		"a Stop after a Poison": {end: stop, isPoisoned: true},
-		"a panic":               {end: fail},
-		"a panic in Stopping":   {end: stop, panicsAt: &actor.Stopping{}},
-		"a panic in Stopped":    {end: stop, panicsAt: &actor.Stopped{}},
+// Whatever ends a pool, nobody gets Terminated while a worker has a minute's work to do.
+func TestTheWatchersOfAPoolWaitForAllItsWorkers(t *testing.T) {
+	for work, begin := range map[string]func(c actor.Context){
+		"a job": func(c actor.Context) {
+			if _, is := c.Message().(bool); is {
+				time.Sleep(time.Minute)
+			}
+		},
+		"a child's job": func(c actor.Context) {
+			if _, is := c.Message().(bool); is {
+				c.Send(c.Spawn(actor.PropsFromFunc(new(crew).Receive)), time.Minute)
+			}
+		},
+		"a flush": func(c actor.Context) {
+			if _, is := c.Message().(*actor.Stopping); is {
+				time.Sleep(time.Minute)
+			}
+		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-				var w crew
-				var panics atomic.Int64
-				worker := actor.WithFunc(func(ctx actor.Context) {
-					if reflect.TypeOf(ctx.Message()) == reflect.TypeOf(c.panicsAt) && panics.Add(1) <= 2 {
-						panic("in its stop")
+		for _, panics := range []int{-1, 0, 1} { // which worker does
+			t.Run(fmt.Sprint(work, ", ", panics), func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var w crew
+					warnings := countWarnings(system, "is still busy")
+					stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, actor.WithFunc(func(c actor.Context) {
+						begin(c)
+						w.Receive(c)
+					})))
+					pool := routerIn(system)
+					workers, ended := routeesOf(t, system, pool), endOf(system, pool)
+					system.Root.Send(workers[0], true)
+					actorstest.Sleep(time.Second / 2)
+					if panics >= 0 {
+						system.Root.Send(workers[panics], "a bad message")
+					} else {
+						began := time.Now()
+						for system.Root.StopFuture(pool).Wait() != nil {
+							if time.Since(began) > longJob {
+								t.Fatal("the pool does not stop")
+							}
+						}
+						if took := time.Since(began); (took - time.Minute).Abs() > time.Second {
+							t.Errorf("StopFuture has succeeded after %v", took)
+						}
 					}
-					w.Receive(ctx)
+					actorstest.Sleep(2 * time.Minute)
+					if routeesOf(t, system, pool); (ended() - time.Minute).Abs() > time.Second {
+						t.Errorf("the watcher has heard after %v", ended())
+					}
+					if isQuick := work == "a job" && panics == 0; (warnings.Load() == 0) != isQuick {
+						t.Errorf("there are %d warnings", warnings.Load())
+					}
+					stop()
+					actorstest.Sleep(longJob)
 				})
-				stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, worker))
-				defer stop()
-				pool := routerIn(system)
-				workers, ended := routeesOf(t, system, pool), endOf(system, pool)
-				system.Root.Send(workers[0], time.Minute)
-				if c.isPoisoned {
-					system.Root.Poison(pool)
-				}
-				actorstest.Sleep(time.Millisecond)
-				c.end(system.Root, pool, workers[1])
-				if reason, _ := process.AwaitEnd(t.Context(), system, pool, nil); !errors.Is(reason, process.ErrKilled) {
-					t.Errorf("a monitor has %v", reason)
-				}
-				actorstest.Sleep(time.Second)
-				routeesOf(t, system, pool)
-				actorstest.Sleep(time.Minute)
-				if ended() != time.Minute {
-					t.Errorf("the watcher has heard after %v, and the job took a minute", ended())
-				}
 			})
-		})
+		}
 	}
 }
 
@@ -156,7 +167,7 @@ func TestThePanicOfAnAbandonedWorkerSparesTheNextPool(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 				var w crew
 				warnings := countWarnings(system, "has panicked after")
-				stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(1, w.slowly))
+				stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(2, w.slowly))
 				defer stop()
 				pool := routerIn(system)
 				system.Root.Send(pool, func() {
@@ -164,11 +175,11 @@ func TestThePanicOfAnAbandonedWorkerSparesTheNextPool(t *testing.T) {
 					panic("at last")
 				})
 				actorstest.Sleep(time.Millisecond)
-				system.Root.Stop(pool)
+				system.Root.Send(pool, "a bad message")
 				actorstest.Sleep(40 * time.Second)
 				next := routeesOf(t, system, pool)
 				actorstest.Sleep(time.Minute)
-				if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 1 || warnings.Load() != 1 {
+				if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 2 || warnings.Load() != 1 {
 					t.Errorf("the workers are %v, want %v; %d live, with %d warnings", last, next, w.living.Load(), warnings.Load())
 				}
 			})
@@ -193,79 +204,72 @@ func TestAPoisonedPoolStopsWithItsSupervisor(t *testing.T) {
 	})
 }
 
-func TestAStopEndsAPoisonedPoolBesideAWorkersHungChild(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		var children crew
-		parent := actor.WithFunc(func(c actor.Context) {
-			if job, is := c.Message().(time.Duration); is {
-				c.Send(c.Spawn(actor.PropsFromFunc(children.Receive)), job)
-			}
-		})
-		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, parent))
-		defer stop()
-		pool := routerIn(system)
-		system.Root.Send(pool, longJob)
-		actorstest.Sleep(time.Second)
-		system.Root.Poison(pool)
-		actorstest.Sleep(time.Minute)
-		system.Root.Stop(pool)
-		actorstest.Sleep(27 * time.Second)
-		routeesOf(t, system, pool)
-		actorstest.Sleep(longJob)
-	})
-}
-
-// A pillCount is a mailbox that counts pills, and drops the first few. Like actor.BoundedDropping, it takes those for waiting.
-type pillCount struct {
-	actor.Mailbox
-	drops int64
-	seen  *atomic.Int64
-}
-
-func (m pillCount) PostUserMessage(msg any) {
-	if _, isPill := msg.(*actor.PoisonPill); !isPill || m.seen.Add(1) > m.drops {
-		m.Mailbox.PostUserMessage(msg)
-	}
-}
-
-func (m pillCount) UserMessageCount() int {
-	return m.Mailbox.UserMessageCount() + int(min(m.seen.Load(), m.drops))
-}
-
-func TestAPillIsRepeatedOnlyIfItsMailboxHasDroppedIt(t *testing.T) {
-	for drops := range int64(3) {
+func TestASupervisorReplacesAPoolThatWaitsForAHungWorker(t *testing.T) {
+	for _, end := range []func(*actor.RootContext, *actor.PID){(*actor.RootContext).Poison, (*actor.RootContext).Stop} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			var w crew
-			var pills atomic.Int64
-			counting := actor.WithMailbox(func() actor.Mailbox { return pillCount{actor.Unbounded()(), drops, &pills} })
-			_, _ = spawnWays()["StartWait"](t, system, router.NewRoundRobinPool(1, w.slowly, counting))
-			worker := routeesOf(t, system, routerIn(system))[0]
-			for range 3 {
-				system.Root.Send(worker, 15*time.Second)
+			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly))
+			defer stop()
+			system.Root.Send(routerIn(system), longJob)
+			actorstest.Sleep(time.Second)
+			end(system.Root, routerIn(system))
+			actorstest.Sleep(time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			top := system.NewLocalPID("top")
+			if err := supervisor.TerminateChild(ctx, system, top, "child"); err != nil {
+				t.Fatal(err)
 			}
-			system.Root.Poison(routerIn(system))
-			actorstest.Sleep(50 * time.Second)
-			if w.living.Load() != 0 || pills.Load() != drops+1 {
-				t.Errorf("with %d drops there were %d pills, and %d workers live", drops, pills.Load(), w.living.Load())
+			next, err := supervisor.RestartChild(ctx, system, top, "child")
+			if err != nil {
+				t.Fatal(err)
 			}
+			routeesOf(t, system, next)
+			actorstest.Sleep(longJob)
 		})
 	}
+}
+
+// A second pill could push a job out of a dropping mailbox, or repeat what a middleware does before the end.
+func TestAWorkerGetsOnePill(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		var pills atomic.Int64
+		swallow := actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc {
+			return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+				if _, isPill := envelope.Message.(*actor.PoisonPill); isPill {
+					pills.Add(1)
+					return
+				}
+				next(c, envelope)
+			}
+		})
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly, swallow))
+		defer stop()
+		system.Root.Poison(routerIn(system))
+		if actorstest.Sleep(time.Minute); pills.Load() != 1 {
+			t.Errorf("it has got %d", pills.Load())
+		}
+	})
 }
 
 func TestAnAbandonedWorkerLearnsThatItsParentHasEnded(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		answer := make(chan error, 1)
 		asker := actor.WithFunc(func(c actor.Context) {
-			if job, is := c.Message().(time.Duration); is {
-				time.Sleep(job)
+			switch msg := c.Message().(type) {
+			case time.Duration:
+				time.Sleep(msg)
 				answer <- c.RequestFuture(c.Parent(), &router.GetRoutees{}, time.Second).Wait()
+			case string:
+				panic(msg)
 			}
 		})
-		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, asker))
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, asker))
 		defer stop()
 		system.Root.Send(routerIn(system), time.Minute)
 		actorstest.Sleep(time.Millisecond)
-		system.Root.Stop(routerIn(system))
+		system.Root.Send(routerIn(system), "a bad message")
 		if err := <-answer; !errors.Is(err, actor.ErrDeadLetter) {
 			t.Errorf("its request has %v", err)
 		}

@@ -3,6 +3,7 @@ package process
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -24,9 +25,9 @@ import (
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
-//  5. A supervised pool that stops abandons the workers that outlast the limit of LimitWait. If that does not end it, it escalates.
-//     Its parent then hears of its end, and its monitors get ErrKilled. Its watchers hear when those workers have ended too.
-//  6. A Poison comes behind the queued broadcasts and the workers' backlogs, however long they take.
+//  5. After a worker's panic, a supervised pool abandons the workers that outlast the limit of LimitWait. If that does not end it, it
+//     escalates. Its watchers hear of its end only when those workers have ended too.
+//  6. A Stop waits for the workers' present messages, and a Poison for their backlogs and the queued broadcasts, however long they take.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -35,12 +36,15 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
+	unharmed context.Context // ends at the first panic of a worker
+	harm     context.CancelFunc
+
 	isPoisoned atomic.Bool
+	warning    sync.Once
 
 	mu          sync.Mutex
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
-	failed      map[*actor.PID]struct{}      // the workers that have panicked; after a panic in its stop, a worker never reports its end
 	watchers    []*actor.PID
 	overdue     *time.Timer // ends the wait of LimitWait
 	wasEmptied  bool        // the latest change of workers was the end of the last one
@@ -50,7 +54,8 @@ type pool struct {
 
 func newPool(router *hostapi.Router) actor.Process {
 	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
-	p.proc, p.failed = actor.NewActorProcess(p), map[*actor.PID]struct{}{}
+	p.proc = actor.NewActorProcess(p)
+	p.unharmed, p.harm = context.WithCancel(context.Background())
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
 	p.Head.SendSystemMessage(p.HeadPID, &actor.Watch{Watcher: p.name})
@@ -84,7 +89,25 @@ func (p *pool) reason() error { return context.Cause(p.running) }
 
 func (p *pool) stopWith(reason error) {
 	p.cancel(reason)
+	p.warnOfSlowEnd()
 	p.Head.Stop(p.HeadPID)
+}
+
+// slowEnd is the time for which protoactor's Stop and Poison wait for a router.
+const slowEnd = 10 * time.Second
+
+// warnOfSlowEnd logs once if the pool has not ended in time.
+func (p *pool) warnOfSlowEnd() {
+	p.warning.Do(func() {
+		time.AfterFunc(slowEnd, func() {
+			p.mu.Lock()
+			isOver := p.isOver
+			p.mu.Unlock()
+			if !isOver {
+				p.System.Logger().Warn("a router that is to end is still busy, and refuses messages", slog.String("actor", p.ID))
+			}
+		})
+	})
 }
 
 func (p *pool) finish() {
@@ -104,7 +127,7 @@ func (p *pool) finish() {
 func (p *pool) tellWatchers() {
 	p.mu.Lock()
 	var due []*actor.PID
-	if p.isOver && len(p.workers) == len(p.failed) {
+	if p.isOver && len(p.workers) == 0 {
 		due, p.watchers = p.watchers, nil
 	}
 	p.mu.Unlock()
@@ -142,7 +165,7 @@ func (p *pool) PostUserMessage(envelope any) {
 		if !p.isPoisoned.Swap(true) {
 			go p.endBehindBacklog()
 		}
-	case p.IsSpawned() && !isStopping:
+	case p.IsSpawned() && p.running.Err() == nil && (!isStopping || asksForRoutees(msg)):
 		route(p.System, p.Proxy, p.name, envelope)
 	default:
 		refuseUnrouted(p.System, p.name, envelope)

@@ -2,12 +2,9 @@ package process
 
 import (
 	"context"
-	"log/slog"
-	"time"
+	"fmt"
 
 	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 var promptPill = &actor.PoisonPill{}
@@ -16,15 +13,9 @@ var promptPill = &actor.PoisonPill{}
 // queued broadcasts at any other pill, but not at this one.
 func PromptPoisonPill() *actor.PoisonPill { return promptPill }
 
-// poisonLimit is the time for which protoactor's Poison waits for a router.
-const poisonLimit = 10 * time.Second
-
-// endBehindBacklog carries out a Poison. It gives up on nothing, since a slow job looks like a hung one. A Stop ends the wait.
+// endBehindBacklog carries out a Poison. It gives up on nothing, since a slow job looks like a hung one.
 func (p *pool) endBehindBacklog() {
-	warning := time.AfterFunc(poisonLimit, func() {
-		p.System.Logger().Warn("a poisoned router is still busy, and refuses messages", slog.String("actor", p.ID))
-	})
-	context.AfterFunc(p.running, func() { warning.Stop() })
+	p.warnOfSlowEnd()
 	broadcasting, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
 	_ = Touch(broadcasting, p.System, p.HeadPID)
@@ -37,26 +28,10 @@ func (p *pool) poisonWorkers() {
 	if len(workers) == 0 {
 		p.stopWith(ErrShutdown)
 	}
-	for worker, ended := range workers {
-		go p.poisonUntil(ended, worker) // a worker with a full mailbox must not hold up the pills of other workers
+	for worker := range workers {
+		go p.System.Root.Poison(worker) // a worker with a full mailbox must not hold up the pills of other workers
 	}
 }
 
-// poisonUntil repeats the pill for a worker that has run out of messages, since a mailbox may drop it. An earlier repeat would push a job
-// out of such a mailbox.
-func (p *pool) poisonUntil(ended <-chan struct{}, worker *actor.PID) {
-	proc, _ := p.System.ProcessRegistry.Get(worker)
-	p.System.Root.Poison(worker)
-	for {
-		select {
-		case <-ended:
-			return
-		case <-p.running.Done():
-			return
-		case <-time.After(time.Second):
-		}
-		if hostapi.IsIdle(proc) {
-			p.System.Root.Poison(worker)
-		}
-	}
-}
+// asksForRoutees reports whether a message is the one that a poisoned router still answers. With it, a program finds the busy workers.
+func asksForRoutees(msg any) bool { return fmt.Sprintf("%T", msg) == "*router.GetRoutees" }

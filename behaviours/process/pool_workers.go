@@ -48,7 +48,6 @@ func (p *pool) workerEnded(worker *actor.PID) {
 	p.mu.Lock()
 	ended, ours := p.workers[worker]
 	delete(p.workers, worker)
-	delete(p.failed, worker)
 	p.wasEmptied = p.wasEmptied || (ours && len(p.workers) == 0)
 	last := p.wasEmptied && p.pid != nil // during the spawn, more may follow
 	p.mu.Unlock()
@@ -67,19 +66,14 @@ func (p *pool) workerFailed(failure *actor.Failure) {
 		p.System.Logger().Warn("a worker has panicked after its pool began to stop",
 			slog.String("actor", failure.Who.GetId()), slog.Any("panic", failure.Reason))
 	}
-	p.mu.Lock()
-	if _, ours := p.workers[failure.Who]; ours {
-		p.failed[failure.Who] = struct{}{}
-	}
-	p.mu.Unlock()
-	p.tellWatchers()
+	p.harm()
 	p.stopWith(reasonOf(failure.Reason))
 	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
 }
 
 // LimitWait implements hostapi.Pool.
 func (p *pool) LimitWait(limit time.Duration) {
-	context.AfterFunc(p.running, func() {
+	context.AfterFunc(p.unharmed, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if !p.isOver {
@@ -93,7 +87,6 @@ func (p *pool) LimitWait(limit time.Duration) {
 
 // abandonWorkers lets the head end without its workers, so that the next pool gets the name.
 func (p *pool) abandonWorkers() {
-	p.plane.fire(p.proc, ErrKilled)
 	for worker := range p.liveWorkers() {
 		p.System.Logger().Warn("a busy worker of a stopping pool is abandoned", slog.String("actor", worker.GetId()))
 		if proc, exists := p.System.ProcessRegistry.Get(worker); exists {

@@ -264,11 +264,10 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 	return nil
 }
 
-// minWorkerWait is the least time that the workers of a router's pool get for their present messages, once the pool stops.
+// minWorkerWait is the least time that the workers of a router's pool get for their present messages, after the panic of one.
 const minWorkerWait = 25 * time.Second
 
-// limitWait gives a router's pool a deadline for its end. The supervisor hears of a worker's panic, or of another's Stop, only by that end.
-// After the supervisor's own Stop, Shutdown runs out first.
+// limitWait gives a router's pool a deadline for its end. The supervisor hears of a worker's panic only by that end.
 func limitWait(system *actor.ActorSystem, child *actor.PID, shutdown time.Duration) {
 	proc, _ := system.ProcessRegistry.Get(child)
 	if router, isPool := hostapi.MailboxOf(proc).(hostapi.Pool); isPool && shutdown != Infinity {

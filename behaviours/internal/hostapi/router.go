@@ -34,7 +34,7 @@ func (r *Router) IsSpawned() bool {
 
 // A Pool is the mailbox behind the name of a router that is one child with its workers.
 type Pool interface {
-	// LimitWait sets how long the pool waits for its workers once it stops, by a failure or by anybody's Stop.
+	// LimitWait sets how long the pool waits for its workers after the panic of one.
 	LimitWait(limit time.Duration)
 }
 
@@ -60,7 +60,7 @@ func (front Front) Option(props *actor.Props) {
 	*spawnerOf(props) = func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		if isRouter {
 			s := &routerSpawn{SpawnerContext: parent, front: front, router: &Router{System: system, ID: id, Spawned: make(chan struct{})}}
-			return s.run(spawn, new(*props).Configure(showIdleness))
+			return s.run(spawn, props)
 		}
 		pid, err := spawn(system, id, props, parent)
 		if err == nil {
