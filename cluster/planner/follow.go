@@ -50,6 +50,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 		u.stages, u.alarms, u.overdue, u.down, u.downSince = was.stages, was.alarms, was.overdue, was.down, was.downSince
 		u.fenced, u.retryTurn = was.fenced, was.retryTurn
 		p.fencing.put(u.index, u.fenced != (model.Member{}))
+		p.alarming.put(u.index, len(u.alarms) > 0)
 		p.unnoted.put(u.index, u.storing)
 		p.account(u, 1)
 		if u.before != nil {

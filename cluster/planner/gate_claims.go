@@ -55,7 +55,7 @@ func (p *Planner) swapReady(group string) bool {
 		return true
 	}
 	for name := range awaited {
-		if of, kept := p.spans[name]; kept && (p.aging.in(of) >= 0 || p.rearming.in(of) >= 0 || p.trials.standbys.pending(of) || p.refuted.in(of) >= 0) {
+		if of, kept := p.spans[name]; kept && (p.aging.in(of) >= 0 || !p.renewal(of).StandbysHold()) {
 			return false
 		}
 	}

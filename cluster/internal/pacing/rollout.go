@@ -16,14 +16,17 @@ const standbyPart = 10
 
 // StandbyRoom returns how many more units may begin to renew a standby now.
 func (r Renewal) StandbyRoom() int {
-	if r.Incomplete || r.Refuted || r.StandbyTrial {
+	if r.isInDoubt() {
 		return 0
 	}
 	return max(1, r.Units/standbyPart) - r.Rearming
 }
 
 // MayRenewActive reports whether the next active may start by the changed definition. One of a group does at a time.
-func (r Renewal) MayRenewActive() bool {
-	isOnTrial := r.StandbyTrial || r.ActiveTrial
-	return !r.Incomplete && !r.Underway && !r.Refuted && !isOnTrial
-}
+func (r Renewal) MayRenewActive() bool { return !r.isInDoubt() && !r.Underway && !r.ActiveTrial }
+
+// StandbysHold reports whether all standbys that were renewed stand by, and have passed their trial.
+func (r Renewal) StandbysHold() bool { return !r.isInDoubt() && r.Rearming == 0 }
+
+// isInDoubt reports whether the definition has failed, or may yet fail in the group's first standby.
+func (r Renewal) isInDoubt() bool { return r.Incomplete || r.Refuted || r.StandbyTrial }
