@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"syscall"
 
 	"github.com/gendac/gendac/actors/osproc/internal/listener"
 )
@@ -25,19 +27,34 @@ type socketNote struct {
 // Survivors takes a member's Config.StateDir, and returns the services that still listen although their commands have ended. It needs no
 // running member.
 func Survivors(stateDir string) (found []Survivor) {
-	for _, note := range socketNotes(stateDir) {
-		if s := (Survivor{note.Instance, note.Socket}); !note.isGuarded() && s.Listens() {
-			found = append(found, s)
-		}
+	return WatchSurvivors(stateDir)()
+}
+
+// WatchSurvivors is Survivors for a member that starts while the commands of its former process may still be ending. Each call of next
+// returns those of their survivors that are new. It is not safe for concurrent use.
+func WatchSurvivors(stateDir string) (next func() []Survivor) {
+	guarded := socketNotes(stateDir)
+	return func() (found []Survivor) {
+		guarded = slices.DeleteFunc(guarded, func(note socketNote) bool {
+			hasEnded := !note.isGuarded()
+			if hasEnded {
+				found = append(found, Survivor{note.Instance, note.Socket})
+			}
+			return hasEnded
+		})
+		listening := sync.OnceValue(listener.All)
+		return slices.DeleteFunc(found, func(s Survivor) bool { return !slices.Contains(listening(), s.socket) })
 	}
-	return found
 }
 
 // isGuarded reports whether the guard of the socket record's command still runs. A guard that has ended keeps its name until its member reaps it,
-// but not its arguments.
+// but not its arguments. A lack of file descriptors shows no end.
 func (n socketNote) isGuarded() bool {
-	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
-	args, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", n.Guard))
+	name, noName := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
+	args, noArgs := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", n.Guard))
+	if err := errors.Join(noName, noArgs); errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		return true
+	}
 	return strings.HasPrefix(string(name), "osproc-") && len(args) > 0
 }
 

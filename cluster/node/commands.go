@@ -29,13 +29,14 @@ type commands struct {
 }
 
 // runCommands fills in a Process that is nil, and returns its preflight. Given is the Config before its defaults were filled in.
-func (c *Config) runCommands(given Config, survived func(osproc.Survivor)) agent.Preflight {
+func (c *Config) runCommands(given Config, outlived *survivors) agent.Preflight {
 	if c.Process != nil || runtime.GOOS != "linux" {
 		return nil
 	}
 	c.Outputs = cmp.Or(c.Outputs, &osproc.Outputs{})
 	given.DataDir = c.DataDir
-	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), survived}
+	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), outlived.add}
+	outlived.ofFormer = osproc.WatchSurvivors(run.sockets)
 	c.guardDir = model.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
 		if client := clients.In(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {

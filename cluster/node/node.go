@@ -76,8 +76,7 @@ func Start(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	outlived := &survivors{}
-	preflight := cfg.runCommands(given, outlived.add)
-	outlived.dir = cfg.guardDir.Path
+	preflight := cfg.runCommands(given, outlived)
 	own, err := store.NewSpecification(cfg.Spec)
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}

@@ -17,11 +17,10 @@ import (
 
 // survivors are the services that seem to have outlived their commands.
 type survivors struct {
-	dir string // the member's osproc.Config.StateDir; empty if it runs no commands
-
-	mu    sync.Mutex
-	all   []survivor                // this member's own
-	heard map[string]heardListeners // by the name of a member that is out of contact
+	mu       sync.Mutex
+	ofFormer func() []osproc.Survivor  // of osproc.WatchSurvivors; nil if the member runs no commands
+	all      []survivor                // this member's own
+	heard    map[string]heardListeners // by the name of a member that is out of contact
 }
 
 // heardListeners are the latest report of a member's guard.
@@ -38,18 +37,24 @@ type survivor struct {
 func (s *survivors) add(found osproc.Survivor) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !slices.ContainsFunc(s.all, func(known survivor) bool { return known.Instance == found.Instance && known.Listens() }) {
+	s.note(found)
+}
+
+// note needs the lock.
+func (s *survivors) note(found osproc.Survivor) {
+	if !slices.ContainsFunc(s.all, func(known survivor) bool { return known.Survivor == found }) { // an adopted command is found twice
 		s.all = append(s.all, survivor{found, time.Now()})
 	}
 }
 
 // look adds the survivors of the member's former process. One look is not enough: their commands may end after this process has begun.
+// It needs the lock.
 func (s *survivors) look() {
-	if s.dir == "" {
+	if s.ofFormer == nil {
 		return
 	}
-	for _, found := range osproc.Survivors(s.dir) {
-		s.add(found)
+	for _, found := range s.ofFormer() {
+		s.note(found)
 	}
 }
 
@@ -69,17 +74,17 @@ func (s *survivors) hear(member string, all []laststop.Listener, now time.Time) 
 
 // anyListens reports whether one of this member's own survivors still listens.
 func (s *survivors) anyListens() bool {
-	s.look()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.look()
 	return slices.ContainsFunc(s.all, survivor.Listens)
 }
 
 // alarms has one for each socket that still listens, and forgets the others.
 func (s *survivors) alarms(now time.Time) (alarms []admin.Alarm) {
-	s.look()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.look()
 	s.all = slices.DeleteFunc(s.all, func(found survivor) bool { return !found.Listens() })
 	for _, found := range s.all {
 		alarms = append(alarms, stillListening(found.Instance, found.Addr(), found.since))
