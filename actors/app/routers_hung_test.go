@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -57,7 +56,7 @@ func headBlockers() map[string]func(root *actor.RootContext, pool, full *actor.P
 func TestAFailedPoolRestartsThoughItsHeadWaitsAtAFullMailbox(t *testing.T) {
 	for _, way := range []string{"supervised", "supervised in a tree"} {
 		for name, block := range headBlockers() {
-			for isWorker, wait := range map[bool]time.Duration{true: 26 * time.Second, false: 10 * time.Second} {
+			for isWorker, wait := range map[bool]time.Duration{true: longJob, false: 10 * time.Second} {
 				t.Run(fmt.Sprint(way, ", ", name, ", at a worker: ", isWorker), func(t *testing.T) {
 					actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 						var w, stranger crew
@@ -65,9 +64,9 @@ func TestAFailedPoolRestartsThoughItsHeadWaitsAtAFullMailbox(t *testing.T) {
 						defer stop()
 						pool := routerIn(system)
 						workers := routeesOf(t, system, pool)
-						full, hung := workers[0], int64(1)
+						full := workers[0]
 						if !isWorker {
-							full, hung = system.Root.Spawn(actor.PropsFromFunc(stranger.Receive, actor.WithMailbox(semaphore))), 0
+							full = system.Root.Spawn(actor.PropsFromFunc(stranger.Receive, actor.WithMailbox(semaphore)))
 							system.Root.Send(pool, &router.AddRoutee{PID: full})
 						}
 						hangAndFill(system, full)
@@ -76,7 +75,7 @@ func TestAFailedPoolRestartsThoughItsHeadWaitsAtAFullMailbox(t *testing.T) {
 						system.Root.Send(workers[1], "a bad message")
 						actorstest.Sleep(wait)
 						next := routeesOf(t, system, pool)
-						if len(next) != 3 || w.living.Load() != 3+hung {
+						if len(next) != 3 || w.living.Load() != 3 {
 							t.Errorf("the next pool has %d workers, and %d live", len(next), w.living.Load())
 						}
 						actorstest.Sleep(longJob)
@@ -342,34 +341,6 @@ func TestAPanicInABroadcastIsTheHeadsFailure(t *testing.T) {
 	})
 }
 
-// A pool does not know the workers of Props that a spawn function has replaced, so it cannot abandon them.
-func TestASupervisorAbandonsAFailedPoolThatCannotEnd(t *testing.T) {
-	for _, way := range []string{"StartWait", "top of a tree"} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var w crew
-			var notices []string
-			child := actor.PropsFromFunc(nil, actor.WithSpawnFunc(func(_ *actor.ActorSystem, id string, _ *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-				return parent.SpawnNamed(router.NewRoundRobinPool(2, w.slowly), path.Base(id))
-			}))
-			report := func(n supervisor.Notice) { notices = append(notices, n.What.String()) }
-			stop, _ := spawnWays()[way](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "child", Props: child}}, Report: report}))
-			defer stop()
-			workers := routeesOf(t, system, routerIn(system))
-			system.Root.Send(workers[0], longJob)
-			actorstest.Sleep(time.Millisecond)
-			system.Root.Send(workers[1], "a bad message")
-			for _, after := range []time.Duration{40 * time.Second, longJob} {
-				actorstest.Sleep(after)
-				children, err := supervisor.Children(context.Background(), system, system.NewLocalPID("top"))
-				if err != nil || strings.Join(notices, " ") != "started ended restarting abandoned started" {
-					t.Fatalf("%s: after %v the supervisor has reported %v: %v", way, after, notices, err)
-				}
-				routeesOf(t, system, children[0].PID)
-			}
-		})
-	}
-}
-
 func TestAPoisonDoesNotWaitAtAFailedPool(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var w crew
@@ -384,36 +355,6 @@ func TestAPoisonDoesNotWaitAtAFailedPool(t *testing.T) {
 		system.Root.Poison(pool)
 		if took := time.Since(began); took > 0 {
 			t.Errorf("the sender has waited for %v", took)
-		}
-		actorstest.Sleep(longJob)
-	})
-}
-
-func TestAPoolThatFailsDuringItsSpawnAbandonsAWorkerToo(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		var w crew
-		var starts atomic.Int64
-		trouble := func(next actor.ReceiverFunc) actor.ReceiverFunc {
-			return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-				if _, isStart := envelope.Message.(*actor.Started); isStart {
-					switch starts.Add(1) {
-					case 4:
-						time.Sleep(longJob)
-					case 5:
-						panic("a bad start")
-					}
-				}
-				next(c, envelope)
-			}
-		}
-		child := supervisor.Child{ID: "child", Props: router.NewRoundRobinPool(3, w.slowly, actor.WithReceiverMiddleware(trouble)), Start: supervisor.Infinity}
-		stop, _ := spawnWays()["StartWait"](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{child}}))
-		defer stop()
-		pool := routerIn(system)
-		system.Root.Send(pool, "a bad message")
-		actorstest.Sleep(27 * time.Second)
-		if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); err != nil {
-			t.Error(err)
 		}
 		actorstest.Sleep(longJob)
 	})

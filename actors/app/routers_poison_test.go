@@ -161,29 +161,40 @@ func TestTheWatchersOfAPoolWaitForAllItsWorkers(t *testing.T) {
 	}
 }
 
-func TestThePanicOfAnAbandonedWorkerSparesTheNextPool(t *testing.T) {
+func TestAPoolRestartsThoughAWorkerPanicsInItsStop(t *testing.T) {
 	for _, way := range []string{"supervised", "supervised in a tree"} {
-		t.Run(way, func(t *testing.T) {
-			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-				var w crew
-				warnings := countWarnings(system, "has panicked after")
-				stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(2, w.slowly))
-				defer stop()
-				pool := routerIn(system)
-				system.Root.Send(pool, func() {
-					time.Sleep(time.Minute)
-					panic("at last")
+		for _, panicsAt := range []string{"*actor.Stopping", "*actor.Stopped", "*actor.Terminated"} {
+			for name, end := range map[string]any{"a panic": "a bad message", "a Poison": &actor.PoisonPill{}} {
+				t.Run(fmt.Sprint(way, ", ", panicsAt, ", after ", name), func(t *testing.T) {
+					actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+						var w crew
+						var panics atomic.Int64
+						warnings := countWarnings(system, "has panicked after")
+						stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(2, actor.WithFunc(func(c actor.Context) {
+							if _, starts := c.Message().(*actor.Started); starts && panicsAt == "*actor.Terminated" {
+								c.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+							}
+							if fmt.Sprintf("%T", c.Message()) == panicsAt && panics.Add(1) <= 2 {
+								time.Sleep(time.Second)
+								panic("in its stop")
+							}
+							w.Receive(c)
+						})))
+						defer stop()
+						pool := routerIn(system)
+						former := routeesOf(t, system, pool)
+						system.Root.Send(pool, end)
+						actorstest.Sleep(3 * time.Second)
+						if next := routeesOf(t, system, pool); len(next) != 2 || slices.Contains(former, next[0]) {
+							t.Errorf("the workers are %v, after %v", next, former)
+						}
+						if way == "supervised" && warnings.Load() == 0 { // a tree catches and logs such a panic itself
+							t.Error("the second panic is not logged")
+						}
+					})
 				})
-				actorstest.Sleep(time.Millisecond)
-				system.Root.Send(pool, "a bad message")
-				actorstest.Sleep(40 * time.Second)
-				next := routeesOf(t, system, pool)
-				actorstest.Sleep(time.Minute)
-				if last := routeesOf(t, system, pool); !slices.Equal(last, next) || w.living.Load() != 2 || warnings.Load() != 1 {
-					t.Errorf("the workers are %v, want %v; %d live, with %d warnings", last, next, w.living.Load(), warnings.Load())
-				}
-			})
-		})
+			}
+		}
 	}
 }
 
@@ -205,10 +216,11 @@ func TestAPoisonedPoolStopsWithItsSupervisor(t *testing.T) {
 }
 
 func TestASupervisorReplacesAPoolThatWaitsForAHungWorker(t *testing.T) {
-	for _, end := range []func(*actor.RootContext, *actor.PID){(*actor.RootContext).Poison, (*actor.RootContext).Stop} {
+	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, "a bad message") }
+	for _, end := range []func(*actor.RootContext, *actor.PID){(*actor.RootContext).Poison, (*actor.RootContext).Stop, fail} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			var w crew
-			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly))
+			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, w.slowly))
 			defer stop()
 			system.Root.Send(routerIn(system), longJob)
 			actorstest.Sleep(time.Second)
@@ -249,29 +261,6 @@ func TestAWorkerGetsOnePill(t *testing.T) {
 		system.Root.Poison(routerIn(system))
 		if actorstest.Sleep(time.Minute); pills.Load() != 1 {
 			t.Errorf("it has got %d", pills.Load())
-		}
-	})
-}
-
-func TestAnAbandonedWorkerLearnsThatItsParentHasEnded(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		answer := make(chan error, 1)
-		asker := actor.WithFunc(func(c actor.Context) {
-			switch msg := c.Message().(type) {
-			case time.Duration:
-				time.Sleep(msg)
-				answer <- c.RequestFuture(c.Parent(), &router.GetRoutees{}, time.Second).Wait()
-			case string:
-				panic(msg)
-			}
-		})
-		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, asker))
-		defer stop()
-		system.Root.Send(routerIn(system), time.Minute)
-		actorstest.Sleep(time.Millisecond)
-		system.Root.Send(routerIn(system), "a bad message")
-		if err := <-answer; !errors.Is(err, actor.ErrDeadLetter) {
-			t.Errorf("its request has %v", err)
 		}
 	})
 }

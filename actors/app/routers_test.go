@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"path"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -374,33 +376,32 @@ func TestAParentGetsItsPoolBackThoughAStopMeetsItsRestart(t *testing.T) {
 	}
 }
 
-func TestAFailedPoolWaitsForABusyWorkerButNotForEver(t *testing.T) {
+func TestAFailedPoolWaitsForABusyWorkerAndSaysSo(t *testing.T) {
 	const job = 10 * time.Minute
-	for _, way := range []string{"StartWait", "top of a tree"} {
-		for shutdown, wait := range map[time.Duration]time.Duration{0: 25 * time.Second, time.Minute: 61 * time.Second, supervisor.Infinity: job} {
-			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-				var w crew
-				child := supervisor.Child{ID: "child", Props: router.NewRoundRobinPool(2, w.slowly), Shutdown: shutdown}
-				stop, _ := spawnWays()[way](t, system, supervisor.Props(supervisor.Spec{Children: []supervisor.Child{child}}))
-				defer stop()
-				pool := routerIn(system)
-				expect := func(after time.Duration, want error, living int64) {
-					t.Helper()
-					actorstest.Sleep(after)
-					if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); !errors.Is(err, want) || w.living.Load() != living {
-						t.Errorf("%s, Shutdown %v: %d workers live, and a request has %v", way, shutdown, w.living.Load(), err)
-					}
+	for _, way := range []string{"supervised", "supervised in a tree"} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			var log strings.Builder
+			*system.Logger() = *slog.New(slog.NewTextHandler(&log, nil))
+			stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(2, w.slowly))
+			defer stop()
+			pool := routerIn(system)
+			expect := func(after time.Duration, want error, living int64) {
+				t.Helper()
+				actorstest.Sleep(after)
+				if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); !errors.Is(err, want) || w.living.Load() != living {
+					t.Errorf("%s: %d workers live, and a request has %v", way, w.living.Load(), err)
 				}
-				system.Root.Send(pool, job)
-				actorstest.Sleep(time.Millisecond)
-				system.Root.Send(pool, "a bad message")
-				expect(wait-time.Second, actor.ErrDeadLetter, 1)
-				if wait < job {
-					expect(2*time.Second, nil, 3)
-				}
-				expect(job, nil, 2)
-			})
-		}
+			}
+			system.Root.Send(pool, job)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Send(pool, "a bad message")
+			expect(job-time.Second, actor.ErrDeadLetter, 1)
+			if !regexp.MustCompile("WARN.*still busy.*top/child.*a bad message").MatchString(log.String()) {
+				t.Errorf("%s: the log has %s", way, &log)
+			}
+			expect(2*time.Second, nil, 2)
+		})
 	}
 }
 

@@ -25,9 +25,8 @@ import (
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
-//  5. After a worker's panic, a supervised pool abandons the workers that outlast the limit of LimitWait. If that does not end it, it
-//     escalates. Its watchers hear of its end only when those workers have ended too.
-//  6. A Stop waits for the workers' present messages, and a Poison for their backlogs and the queued broadcasts, however long they take.
+//  5. A stop waits for the workers' present messages, and a Poison for their backlogs and the queued broadcasts, however long they take.
+//     Only a supervisor's Shutdown gives up on them, since a slow job looks like a hung one.
 type pool struct {
 	*hostapi.Router
 	plane   *plane
@@ -36,9 +35,6 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
-	unharmed context.Context // ends at the first panic of a worker
-	harm     context.CancelFunc
-
 	isPoisoned atomic.Bool
 	warning    sync.Once
 
@@ -46,8 +42,7 @@ type pool struct {
 	pid, parent *actor.PID                   // nil until the spawn has returned
 	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
-	overdue     *time.Timer // ends the wait of LimitWait
-	wasEmptied  bool        // the latest change of workers was the end of the last one
+	wasEmptied  bool // the latest change of workers was the end of the last one
 	headEnded   bool
 	isOver      bool // the name is free
 }
@@ -55,13 +50,11 @@ type pool struct {
 func newPool(router *hostapi.Router) actor.Process {
 	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
 	p.proc = actor.NewActorProcess(p)
-	p.unharmed, p.harm = context.WithCancel(context.Background())
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
 	p.Head.SendSystemMessage(p.HeadPID, &actor.Watch{Watcher: p.name})
-	head, tap := p.HeadPID.GetId(), &headTap{Process: p.Head, pool: p}
-	p.System.ProcessRegistry.LocalPIDs.GetBucket(head).Set(head, tap)
-	hostapi.Pin(p.HeadPID, tap) // an abandoned worker reports to this pool, not to the next one of its name
+	head := p.HeadPID.GetId()
+	p.System.ProcessRegistry.LocalPIDs.GetBucket(head).Set(head, &headTap{Process: p.Head, pool: p})
 	return p.proc
 }
 
@@ -104,7 +97,8 @@ func (p *pool) warnOfSlowEnd() {
 			isOver := p.isOver
 			p.mu.Unlock()
 			if !isOver {
-				p.System.Logger().Warn("a router that is to end is still busy, and refuses messages", slog.String("actor", p.ID))
+				p.System.Logger().Warn("a router that is to end is still busy, and refuses messages",
+					slog.String("actor", p.ID), slog.Any("reason", cmp.Or(p.reason(), ErrShutdown)))
 			}
 		})
 	})
@@ -114,26 +108,13 @@ func (p *pool) finish() {
 	p.System.ProcessRegistry.Remove(p.pid)
 	p.plane.fire(p.proc, p.reason())
 	p.mu.Lock()
-	p.isOver = true
-	if p.overdue != nil {
-		p.overdue.Stop()
-	}
+	watchers := p.watchers
+	p.watchers, p.isOver = nil, true
 	p.mu.Unlock()
-	p.tellWatchers()
-	p.tellEnd(p.parent)
-}
-
-// tellWatchers reports the pool's end, unless an abandoned worker is still at work.
-func (p *pool) tellWatchers() {
-	p.mu.Lock()
-	var due []*actor.PID
-	if p.isOver && len(p.workers) == 0 {
-		due, p.watchers = p.watchers, nil
-	}
-	p.mu.Unlock()
-	for _, watcher := range due {
+	for _, watcher := range watchers {
 		p.tellEnd(watcher)
 	}
+	p.tellEnd(p.parent)
 }
 
 func (p *pool) tellEnd(to *actor.PID) {
@@ -153,8 +134,8 @@ func (p *pool) PostUserMessage(envelope any) {
 	msg := actor.UnwrapEnvelopeMessage(envelope)
 	_, isTouch := msg.(*actor.Touch)
 	pill, isPill := msg.(*actor.PoisonPill)
-	switch isStopping := p.running.Err() != nil || p.isPoisoned.Load(); {
-	case isTouch && isStopping, isPill && p.running.Err() != nil: // their senders watch for the end
+	switch isStopping, isPoisoned := p.running.Err() != nil, p.isPoisoned.Load(); {
+	case isTouch && (isStopping || isPoisoned), isPill && isStopping: // their senders watch for the end
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
 	case isPill && !p.IsSpawned(): // nothing has been routed
@@ -165,10 +146,10 @@ func (p *pool) PostUserMessage(envelope any) {
 		if !p.isPoisoned.Swap(true) {
 			go p.endBehindBacklog()
 		}
-	case p.IsSpawned() && p.running.Err() == nil && (!isStopping || asksForRoutees(msg)):
-		route(p.System, p.Proxy, p.name, envelope)
-	default:
+	case !p.IsSpawned(), isStopping, isPoisoned && !asksForRoutees(msg):
 		refuseUnrouted(p.System, p.name, envelope)
+	default:
+		route(p.System, p.Proxy, p.name, envelope)
 	}
 }
 

@@ -13,7 +13,7 @@ var promptPill = &actor.PoisonPill{}
 // queued broadcasts at any other pill, but not at this one.
 func PromptPoisonPill() *actor.PoisonPill { return promptPill }
 
-// endBehindBacklog carries out a Poison. It gives up on nothing, since a slow job looks like a hung one.
+// endBehindBacklog carries out a Poison.
 func (p *pool) endBehindBacklog() {
 	p.warnOfSlowEnd()
 	broadcasting, cancel := context.WithTimeout(p.running, touchAtMost)

@@ -249,7 +249,7 @@ func (h *shell) nurseryOf(c Child) *process.Nursery {
 }
 
 // bear spawns an incarnation and enters it. Begun is called in the child's turn.
-func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, name string, shutdown time.Duration, begun func()) error {
+func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, name string, begun func()) error {
 	child, err := nursery.Spawn(ctx, name, begun)
 	if err != nil {
 		return err
@@ -258,21 +258,9 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 	h.current.put(rec.gen, rec)
 	h.byPID[child.PID] = rec
 	if child.Plain() {
-		limitWait(ctx.ActorSystem(), child.PID, shutdown)
 		ctx.Request(child.PID, hostapi.StartTouch)
 	}
 	return nil
-}
-
-// minWorkerWait is the least time that the workers of a router's pool get for their present messages, after the panic of one.
-const minWorkerWait = 25 * time.Second
-
-// limitWait gives a router's pool a deadline for its end. The supervisor hears of a worker's panic only by that end.
-func limitWait(system *actor.ActorSystem, child *actor.PID, shutdown time.Duration) {
-	proc, _ := system.ProcessRegistry.Get(child)
-	if router, isPool := hostapi.MailboxOf(proc).(hostapi.Pool); isPool && shutdown != Infinity {
-		router.LimitWait(max(shutdown+time.Second, minWorkerWait))
-	}
 }
 
 // stop tells an incarnation to stop. If there is none, word that its spawn failed is on the way.

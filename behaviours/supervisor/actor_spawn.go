@@ -70,7 +70,7 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 		f.child.Props = f.child.Props.Clone(actor.WithReceiverMiddleware(keepSubscriptions))
 	}
 	rec.props, rec.nursery = f.child.Props, h.nurseryOf(f.child)
-	return h.bear(ctx, rec, rec.nursery, name, f.child.Shutdown, func() {
+	return h.bear(ctx, rec, rec.nursery, name, func() {
 		rec.begin()
 		system.Root.Send(self, began{of: rec.of})
 	})

@@ -120,7 +120,7 @@ func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg an
 		}()
 		nursery = h.instanceNursery(ctx, h.spec.Children[0].Make(arg))
 	}
-	return h.bear(ctx, rec, nursery, name, h.spec.Children[0].Shutdown, rec.begin)
+	return h.bear(ctx, rec, nursery, name, rec.begin)
 }
 
 // muster says who of a lot has neither begun nor ended, and gives them up: who begins from now on is too late.

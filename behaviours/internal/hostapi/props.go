@@ -27,13 +27,8 @@ func MailboxOf(proc actor.Process) actor.Mailbox {
 }
 
 // forgetProcess makes a PID look up its name again.
-func forgetProcess(pid *actor.PID) { processOf(pid).Store(nil) }
-
-// Pin makes this very PID value lead to a process for ever, which must be no actor's.
-func Pin(pid *actor.PID, to actor.Process) { processOf(pid).Store(&to) }
-
-func processOf(pid *actor.PID) *atomic.Pointer[actor.Process] {
-	return (*atomic.Pointer[actor.Process])(reflect.ValueOf(pid).Elem().FieldByName("p").Addr().UnsafePointer())
+func forgetProcess(pid *actor.PID) {
+	(*atomic.Pointer[actor.Process])(reflect.ValueOf(pid).Elem().FieldByName("p").Addr().UnsafePointer()).Store(nil)
 }
 
 // field returns the accessor of a field of Props, which panics unless there is such a field of type T.

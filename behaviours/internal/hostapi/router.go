@@ -4,7 +4,6 @@ import (
 	"path"
 	"reflect"
 	"runtime"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	cmap "github.com/orcaman/concurrent-map"
@@ -30,12 +29,6 @@ func (r *Router) IsSpawned() bool {
 	default:
 		return false
 	}
-}
-
-// A Pool is the mailbox behind the name of a router that is one child with its workers.
-type Pool interface {
-	// LimitWait sets how long the pool waits for its workers after the panic of one.
-	LimitWait(limit time.Duration)
 }
 
 // routerFile is the source file of a router's spawn function. The function's name depends on where the compiler has inlined it.
