@@ -135,7 +135,8 @@ func (p *pool) PostUserMessage(envelope any) {
 	_, isTouch := msg.(*actor.Touch)
 	pill, isPill := msg.(*actor.PoisonPill)
 	switch isStopping, isPoisoned := p.running.Err() != nil, p.isPoisoned.Load(); {
-	case isTouch && (isStopping || isPoisoned), isPill && isStopping: // their senders watch for the end
+	case isStopping && (isTouch || isPill): // their senders watch for the end
+	case isPoisoned && isTouch:
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
 	case isPill && !p.IsSpawned(): // nothing has been routed

@@ -18,7 +18,7 @@ import (
 // survivors are the services that seem to have outlived their commands.
 type survivors struct {
 	mu       sync.Mutex
-	ofFormer func() []osproc.Survivor  // of osproc.WatchSurvivors; nil if the member runs no commands
+	ofFormer func() []osproc.Survivor  // finds the former process's survivors; nil if the member runs no commands
 	all      []survivor                // this member's own
 	heard    map[string]heardListeners // by the name of a member that is out of contact
 }
