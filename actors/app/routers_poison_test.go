@@ -198,6 +198,35 @@ func TestAPoolRestartsThoughAWorkerPanicsInItsStop(t *testing.T) {
 	}
 }
 
+func TestAPoolWaitsForTheChildrenOfAWorkerThatPanicsInItsStop(t *testing.T) {
+	for _, panicsAt := range []string{"*actor.Stopping", "*actor.Terminated", "*actor.Stopped"} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var children crew
+			var hasPanicked atomic.Bool
+			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, actor.WithFunc(func(c actor.Context) {
+				if jobs, is := c.Message().([]time.Duration); is {
+					for _, job := range jobs {
+						c.Send(c.Spawn(actor.PropsFromFunc(children.Receive)), job)
+					}
+				}
+				if fmt.Sprintf("%T", c.Message()) == panicsAt && !hasPanicked.Swap(true) {
+					panic("in its stop")
+				}
+			})))
+			defer stop()
+			pool := routerIn(system)
+			ended := endOf(system, pool)
+			system.Root.Send(pool, []time.Duration{2 * time.Second, time.Minute})
+			actorstest.Sleep(time.Second)
+			system.Root.Stop(pool)
+			actorstest.Sleep(longJob)
+			if routeesOf(t, system, pool); ended() != time.Minute || children.living.Load() != 0 {
+				t.Errorf("with a panic at %s, the pool has ended after %v, and %d children live", panicsAt, ended(), children.living.Load())
+			}
+		})
+	}
+}
+
 func TestAPoisonedPoolStopsWithItsSupervisor(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var w crew

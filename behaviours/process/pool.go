@@ -39,8 +39,8 @@ type pool struct {
 	warning    sync.Once
 
 	mu          sync.Mutex
-	pid, parent *actor.PID                   // nil until the spawn has returned
-	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
+	pid, parent *actor.PID // nil until the spawn has returned
+	workers     map[*actor.PID]poolWorker
 	watchers    []*actor.PID
 	wasEmptied  bool // the latest change of workers was the end of the last one
 	headEnded   bool
@@ -48,7 +48,7 @@ type pool struct {
 }
 
 func newPool(router *hostapi.Router) actor.Process {
-	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
+	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]poolWorker{}}
 	p.proc = actor.NewActorProcess(p)
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
@@ -123,7 +123,7 @@ func (p *pool) tellEnd(to *actor.PID) {
 	}
 }
 
-func (p *pool) liveWorkers() map[*actor.PID]chan struct{} {
+func (p *pool) liveWorkers() map[*actor.PID]poolWorker {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.workers)
@@ -166,13 +166,13 @@ func (p *pool) touchAll(sender *actor.PID) {
 		return
 	}
 	var touches sync.WaitGroup // side by side, so that the order of a map does not decide when a worker is touched
-	for worker, ended := range p.liveWorkers() {
+	for pid, worker := range p.liveWorkers() {
 		touches.Go(func() {
-			if Touch(ctx, p.System, worker) == nil {
+			if Touch(ctx, p.System, pid) == nil {
 				return
 			}
 			select {
-			case <-ended:
+			case <-worker.ended:
 			case <-ctx.Done():
 			}
 		})
