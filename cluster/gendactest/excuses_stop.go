@@ -88,13 +88,20 @@ func (s stop) excuse() (excuse, voucher) {
 			return rule.excuse, voucher{}
 		}
 	}
-	if v, has := s.unspent(s.applies()); has {
-		return byVersion, v
-	}
-	if v, has := s.unspentCommand(s.run.causes.like(s.concerning(moved, s.from, s.at))); has {
-		return byCommand, v
+	apply, isUpdated := s.unspent(s.applies())
+	command, isCommanded := s.unspentCommand(s.run.causes.like(s.concerning(moved, s.from, s.at)))
+	switch {
+	case isCommanded && (!isUpdated || s.leavesOutdated(apply.cause)):
+		return byCommand, command
+	case isUpdated:
+		return byVersion, apply
 	}
 	return noExcuse, voucher{}
+}
+
+// leavesOutdated says whether the successor has stood by since before an apply, which this stop then cannot have carried out.
+func (s stop) leavesOutdated(apply cause) bool {
+	return s.next != nil && s.next.origin.began < apply.from
 }
 
 // unspentCommand picks the command that ends first, since one that was given earlier may still be on its way.

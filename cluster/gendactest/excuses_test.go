@@ -2,6 +2,7 @@ package gendactest
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,6 +108,23 @@ func TestAStandbyThatHasLostItsApplicationTakesOverByItsFormerDefinition(t *test
 		t.Fatalf("%v\n%s", out.problems, out.timeline())
 	}
 	out := play(t, defaults([]Option{Operations(), plant(t, "25s restart front")}), parse(t, sites[1]), apps, s)
+	if len(out.problems) == 0 || out.problems[0].kind != "needless stop" {
+		t.Errorf("got %v, want a needless stop:\n%s", out.problems, out.timeline())
+	}
+}
+
+// The switchover promotes a standby of the former definition, so the rollout has yet to come. Each is good for one stop.
+func TestASwitchoverDoesNotUseUpAnApplyThatOvertakesIt(t *testing.T) {
+	s, err := parseScript("seed 1\n0s disk-time by 20ms\n1s switchover shards/1\n1011ms reconfigure db")
+	if err != nil {
+		t.Fatal(err)
+	}
+	site := parse(t, sites[slices.IndexFunc(sites, func(site string) bool { return strings.Contains(site, "cluster: copies") })])
+	out := play(t, defaults([]Option{Operations()}), site, services(), s)
+	if len(out.problems) > 0 || strings.Count(out.timeline(), "shards/1/db has stopped as active") < 2 {
+		t.Fatalf("%v\n%s", out.problems, out.timeline())
+	}
+	out = play(t, defaults([]Option{Operations(), plant(t, "25s restart shards/1")}), site, services(), s)
 	if len(out.problems) == 0 || out.problems[0].kind != "needless stop" {
 		t.Errorf("got %v, want a needless stop:\n%s", out.problems, out.timeline())
 	}
