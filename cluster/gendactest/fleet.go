@@ -144,6 +144,7 @@ func (r *run) dismiss(m *Member, inOrder bool) error {
 		m.die(poweredOff)
 	}
 	r.machines[name].down++
+	r.machines[name].dismissed = true
 	r.awaitDismissed(m, r.causes.open(why), r.now()+r.patience)
 	return nil
 }

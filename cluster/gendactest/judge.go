@@ -247,9 +247,15 @@ func (j *judge) leaves(s *stay, handover []byte) {
 	}
 	s.over, s.ended = true, j.run.now()
 	j.tell("%s has stopped as %s on %s", s.instance, s.start.Role, s.member.self.Name)
-	if s.start.Role == app.Active && s.runs && !s.aborted && s.start.Epoch >= j.left[s.instance].epoch { // an earlier one may take long to stop
+	if s.start.Role == app.Active && s.hasRun() && s.start.Epoch >= j.left[s.instance].epoch { // an earlier one may take long to stop
 		j.left[s.instance] = bequest{s.start.Epoch, handover}
 	}
+}
+
+// hasRun reports whether a start has succeeded. One that has outlasted its lease has not, so the next start gets the same handover.
+func (s *stay) hasRun() bool {
+	isLate := s.lapsed && s.ready >= s.left
+	return s.runs && !s.aborted && !isLate
 }
 
 // acting has the stay of each *app.Context of the runs under way.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -27,8 +28,12 @@ func (r *run) cutAllPower(f fault) (end func(), err error) {
 	if !r.writeUntilCut() && r.now() < r.opened+f.at+cutLatest {
 		return nil, errNotYet
 	}
+	members := (&Cluster{run: r}).Members()
+	if slices.ContainsFunc(members, func(m *Member) bool { return r.machines[m.Name()].dismissed }) {
+		return nil, errNotYet // the others may still need its vote
+	}
 	r.judge.note("all machines lose power")
-	return r.switchOff((&Cluster{run: r}).Members(), down), nil
+	return r.switchOff(members, down), nil
 }
 
 // writeUntilCut writes to the dictionary through all members. It returns true with one of the first acknowledgements, or false after cutWithin.

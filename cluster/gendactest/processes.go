@@ -36,12 +36,13 @@ func (r *run) member(name string) *Member {
 
 // A machine is what outlives the processes of one name, besides its disk.
 type machine struct {
-	file     *spec.Spec    // the latest version that lists it
-	listed   time.Duration // when that was last the cluster's
-	down     int           // how many faults keep its member from starting
-	retired  bool          // it was removed, and is switched off
-	upgraded bool          // the new release is installed
-	rejoined func()        // ends the trouble of having no state; nil if it has some
+	file      *spec.Spec    // the latest version that lists it
+	listed    time.Duration // when that was last the cluster's
+	down      int           // how many faults keep its member from starting
+	dismissed bool          // its member was told to stop for good, so nothing starts it again
+	retired   bool          // it was removed, and is switched off
+	upgraded  bool          // the new release is installed
+	rejoined  func()        // ends the trouble of having no state; nil if it has some
 }
 
 // follow takes over the latest version that any member knows.
