@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 var (
@@ -113,13 +114,28 @@ func TestAStandbyThatHasLostItsApplicationTakesOverByItsFormerDefinition(t *test
 	}
 }
 
+func siteNamed(t *testing.T, cluster string) *spec.Spec {
+	return parse(t, sites[slices.IndexFunc(sites, func(site string) bool { return strings.Contains(site, "cluster: "+cluster) })])
+}
+
+func TestOnlyAStartWithinItsLeaseReplacesTheHandover(t *testing.T) {
+	for want, s := range map[bool]*stay{
+		true:  {runs: true, lapsed: true, ready: 1, left: 2},
+		false: {runs: true, lapsed: true, ready: 3, left: 2},
+	} {
+		if s.hasRun() != want {
+			t.Errorf("a start that returned at %v, and whose lease ended at %v, has run: %v", s.ready, s.left, !want)
+		}
+	}
+}
+
 // The switchover promotes a standby of the former definition, so the rollout has yet to come. Each is good for one stop.
 func TestASwitchoverDoesNotUseUpAnApplyThatOvertakesIt(t *testing.T) {
 	s, err := parseScript("seed 1\n0s disk-time by 20ms\n1s switchover shards/1\n1011ms reconfigure db")
 	if err != nil {
 		t.Fatal(err)
 	}
-	site := parse(t, sites[slices.IndexFunc(sites, func(site string) bool { return strings.Contains(site, "cluster: copies") })])
+	site := siteNamed(t, "copies")
 	out := play(t, defaults([]Option{Operations()}), site, services(), s)
 	if len(out.problems) > 0 || strings.Count(out.timeline(), "shards/1/db has stopped as active") < 2 {
 		t.Fatalf("%v\n%s", out.problems, out.timeline())

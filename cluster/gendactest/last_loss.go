@@ -19,6 +19,9 @@ const loseMinority = "lose-minority"
 // failoverMargin is added to the manual's time of a failover, for the messages and disk writes of its order.
 const failoverMargin = 250 * time.Millisecond
 
+// probation is the longest time for which a member has to be healthy before it gets a vote, by docs/operate/open-membership.md.
+const probation = 5 * time.Second
+
 // A loss is the members that are lost for good.
 type loss struct {
 	members   []string
@@ -79,23 +82,19 @@ func (r *run) comeToRest() bool {
 	if former := r.startAfter(); former > r.spec.Timing.StartAfter.Std() {
 		actorstest.Sleep(former)
 	}
-	r.awaitVoters()
-	if len(r.spec.OpenTypes()) > 0 && r.spec.Voters() < len(r.spec.Candidates()) { // a vote that moves could make a majority of the minority
-		actorstest.Sleep(probation + orderTime)
-		r.awaitVoters()
-	}
-	return !r.judge.failed()
-}
-
-// probation is the longest time for which a member has to be healthy before it gets a vote, by docs/operate/open-membership.md.
-const probation = 5 * time.Second
-
-func (r *run) awaitVoters() {
-	for deadline := r.now() + r.patience; !r.judge.failed() && (r.missing() != "" || !r.complete()); {
-		if r.settle("before the last loss") && r.now() > deadline {
-			r.judge.find("unsettled", "all is well, and the voters do not come to rest")
+	awaitVoters := func() {
+		for deadline := r.now() + r.patience; !r.judge.failed() && (r.missing() != "" || !r.complete()); {
+			if r.settle("before the last loss") && r.now() > deadline {
+				r.judge.find("unsettled", "all is well, and the voters do not come to rest")
+			}
 		}
 	}
+	awaitVoters()
+	if len(r.spec.OpenTypes()) > 0 && r.spec.Voters() < len(r.spec.Candidates()) { // a vote that moves could make a majority of the minority
+		actorstest.Sleep(probation + orderTime)
+		awaitVoters()
+	}
+	return !r.judge.failed()
 }
 
 // drawLoss chooses a member with an active that has to fail over, and then as many further voters as the cluster has to bear.

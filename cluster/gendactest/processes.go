@@ -39,7 +39,7 @@ type machine struct {
 	file      *spec.Spec    // the latest version that lists it
 	listed    time.Duration // when that was last the cluster's
 	down      int           // how many faults keep its member from starting
-	dismissed bool          // its member was told to stop for good, so nothing starts it again
+	dismissed bool          // the member was told to stop for good, and is never started again
 	retired   bool          // it was removed, and is switched off
 	upgraded  bool          // the new release is installed
 	rejoined  func()        // ends the trouble of having no state; nil if it has some
