@@ -8,6 +8,7 @@ const (
 // An overlay recompiles all that lies between the bug and its test, so most bugs have a finder near them.
 var (
 	defaultSite   = finder{dir: simulator, test: "TestOperations", flags: simulatorFlags + "defaults", seeds: 28, stride: 7}
+	powerCuts     = finder{dir: simulator, test: "TestOperations", flags: simulatorFlags + "defaults", seeds: 140, stride: 7} // enough for a steady share
 	secondLoss    = finder{dir: simulator, test: "TestOnlyAnUnreportedStartForfeitsTheDelay", seeds: 1}
 	storeRules    = finder{dir: "actors/entity/internal/dictstore", test: "TestTheDictionaryIsAStore", seeds: 1}
 	randomSplits  = finder{dir: "behaviours/genleader", test: "TestRandomSplits", flags: "-seed SEED", seeds: 20}
@@ -56,7 +57,7 @@ var plantedBugs = []plantedBug{
 		wrong: "stamp: now,",
 	},
 	{
-		name: "storage: a write is acknowledged before it is on the disk", by: defaultSite, percent: 25,
+		name: "storage: a write is acknowledged before it is on the disk", by: powerCuts, percent: 25,
 		file:  "behaviours/genleader/writer.go",
 		right: "w.report(saved{seq: batch[len(batch)-1].seq, err: w.store(writes)})",
 		wrong: "w.report(saved{seq: batch[len(batch)-1].seq}); _ = w.store(writes)",
