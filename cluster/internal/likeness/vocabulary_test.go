@@ -4,6 +4,7 @@ package likeness
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -158,6 +159,9 @@ func (w watchedParent) StopChildren(children ...*actor.PID) {
 
 // RestartChildren pauses afterwards. A restarted router fails at once, which would race with the parent's next message.
 func (w watchedParent) RestartChildren(children ...*actor.PID) {
+	if slices.ContainsFunc(children, func(child *actor.PID) bool { return isStoppingRouter(w.system, child) }) {
+		w.play.differs(stopPanics)
+	}
 	w.Supervisor.RestartChildren(children...)
 	time.Sleep(time.Nanosecond)
 }
@@ -165,6 +169,12 @@ func (w watchedParent) RestartChildren(children ...*actor.PID) {
 func isRouter(system *actor.ActorSystem, pid *actor.PID) bool {
 	process, _ := system.ProcessRegistry.Get(pid)
 	return fmt.Sprintf("%T", process) == "*router.process"
+}
+
+// isStoppingRouter reports whether somebody has stopped a router of bare Proto.Actor, and waits for its end.
+func isStoppingRouter(system *actor.ActorSystem, pid *actor.PID) bool {
+	process, _ := system.ProcessRegistry.Get(pid)
+	return isRouter(system, pid) && reflect.ValueOf(process).Elem().FieldByName("stopping").Int() != 0
 }
 
 var options = map[string]option{
