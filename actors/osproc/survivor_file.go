@@ -48,7 +48,7 @@ func WatchSurvivors(stateDir string) (next func() []Survivor) {
 }
 
 // isGuarded reports whether the guard of the socket record's command still runs. A guard that has ended keeps its name until its member reaps it,
-// but not its arguments. A lack of file descriptors shows no end.
+// but not its arguments. If no file descriptor is free, the guard is taken to be running.
 func (n socketNote) isGuarded() bool {
 	name, noName := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
 	args, noArgs := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", n.Guard))

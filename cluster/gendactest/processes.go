@@ -40,7 +40,7 @@ type machine struct {
 	listed    time.Duration // when that was last the cluster's
 	down      int           // how many faults keep its member from starting
 	dismissed bool          // the member was told to stop for good, and is never started again
-	retired   bool          // it was removed, and is switched off
+	retired   bool          // the member was removed, and the machine is switched off
 	upgraded  bool          // the new release is installed
 	rejoined  func()        // ends the trouble of having no state; nil if it has some
 }

@@ -40,7 +40,7 @@ func (s *survivors) add(found osproc.Survivor) {
 	s.note(found)
 }
 
-// note needs the lock.
+// note is add for a caller that holds the lock.
 func (s *survivors) note(found osproc.Survivor) {
 	if !slices.ContainsFunc(s.all, func(known survivor) bool { return known.Survivor == found }) { // an adopted command is found twice
 		s.all = append(s.all, survivor{found, time.Now()})
