@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/behaviours/genleader/internal/seating"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 )
 
@@ -23,6 +24,7 @@ import (
 //     enters. Under a new name it becomes a learner.
 //   - A learner that is a candidate and ready is promoted while there are fewer than maxVoters voters, witnesses first,
 //     then from the least represented failure domain, then by rank. If a voter is lost it takes its place, in one change.
+//     An only voter promotes two such learners in one change, since the loss of either of two voters would end the group.
 //   - Such a learner also gets the vote of a member that stops, and of any voter but the leader
 //     if that spreads the voters further or seats a witness: see passOn and betterSeat.
 //   - Without anybody to take its place a lost voter is removed if a majority of those that remain is healthy, if no
@@ -85,6 +87,9 @@ func (c *core) nextChange() *raftpb.ConfChangeV2 {
 			return newChange(enters(c.nextVoter(ready, without(voters, lost[0]))), leaves(lost[0]))
 		case passed != nil:
 			return passed
+		case len(voters) == 1 && len(ready) > 1 && c.maxVoters >= seating.Quorate:
+			second := c.nextVoter(ready, voters)
+			return newChange(enters(second), enters(c.nextVoter(without(ready, second), []uint64{c.id, second})))
 		case len(voters) < c.maxVoters:
 			return newChange(enters(c.nextVoter(ready, voters)))
 		}

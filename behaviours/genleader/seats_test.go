@@ -57,3 +57,25 @@ func TestAJointChangeEndsAfterAFailedHandOver(t *testing.T) {
 		t.Errorf("a1 is %v, and the voters are %v", phase, leader.members.conf)
 	}
 }
+
+// Two members in memory are restarted at once. At whatever moment one of them is killed afterwards, the others go on.
+func TestAnOnlyVoterSeatsTwoLearnersAtOnce(t *testing.T) {
+	for _, victim := range []string{"b1", "c1"} {
+		for after := 5 * time.Millisecond; after < time.Second; after += 50 * time.Millisecond {
+			w := runningGroup(t, "a1", "b1", "c1")
+			for _, name := range []string{"b1", "c1"} {
+				w.leaveInOrder(name, time.Second)
+				w.run(time.Second)
+			}
+			w.start("b1")
+			w.start("c1")
+			w.run(after)
+			voters := w.hosts["a1"].view.Voters
+			w.kill(victim)
+			w.run(10 * time.Second)
+			if phase := w.hosts["a1"].view.Phase; phase != Leading {
+				t.Errorf("%s was killed after %v, when the voters were %v: a1 is %v", victim, after, voters, phase)
+			}
+		}
+	}
+}
