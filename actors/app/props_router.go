@@ -1,11 +1,13 @@
 package app
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A treeRouter is a router of protoactor within a tree. It stands behind the PID that its spawn has returned, with the rules of a treeActor:
@@ -36,6 +38,23 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 		r.halt()
 	}
 	return r.isTied()
+}
+
+// SlowRouters returns the routers of running applications that have been ending for 10 s. A member raises the alarm actor-slow for them;
+// programs have no use for it.
+func SlowRouters(system *actor.ActorSystem) (slow []Hang) {
+	for _, router := range process.SlowRouters(system) {
+		r, isInTree := hostfields.Pinned(router.PID).(*treeRouter)
+		if !isInTree || r.guard.tree.stopping.Load() { // the stop of a tree has alarms of its own
+			continue
+		}
+		why := "router " + router.PID.GetId() + " is slow to stop"
+		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
+			why += " after a worker's failure"
+		}
+		slow = append(slow, Hang{Instance: r.guard.role().Instance(), Since: router.Since, Why: why})
+	}
+	return slow
 }
 
 // halt stops the router in place of its parent, which may hang. The next tree needs the name.

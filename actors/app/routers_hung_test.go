@@ -4,7 +4,6 @@ package app_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -241,33 +241,116 @@ func TestAnOverdueHeadBeginsNoBroadcast(t *testing.T) {
 	})
 }
 
-func TestAPoisonedGroupWaitsForASlowRouteeUntilItIsStopped(t *testing.T) {
-	for isStopped, want := range map[bool]int64{false: 3, true: 1} {
+// A reader notes the numbers that it gets.
+type reader struct {
+	mu  sync.Mutex
+	got []int
+}
+
+func (r *reader) Receive(c actor.Context) {
+	switch msg := c.Message().(type) {
+	case time.Duration:
+		time.Sleep(msg)
+	case int:
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.got = append(r.got, msg)
+	}
+}
+
+func (r *reader) has(want []int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Equal(r.got, want)
+}
+
+func TestAPoisonedRouterOutlastsAHungRouteeAndLosesNoBroadcast(t *testing.T) {
+	for _, way := range []string{"supervised", "supervised in a tree"} {
+		for _, kind := range []string{"group", "pool"} {
+			t.Run(way+", "+kind, func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var hung, quick, worker reader
+					props := router.NewRandomGroup()
+					if kind == "pool" {
+						props = router.NewRandomPool(1, actor.WithFunc(worker.Receive))
+					}
+					stop, _ := spawnWays()[way](t, system, props)
+					defer stop()
+					pool, full := routerIn(system), system.Root.Spawn(actor.PropsFromFunc(hung.Receive, actor.WithMailbox(semaphore)))
+					hangAndFill(system, full)
+					system.Root.Send(pool, &router.AddRoutee{PID: full})
+					system.Root.Send(pool, &router.AddRoutee{PID: system.Root.Spawn(actor.PropsFromFunc(quick.Receive))})
+					var want []int
+					for n := range 100 {
+						system.Root.Send(pool, &router.BroadcastMessage{Message: n})
+						want = append(want, n)
+					}
+					ended := endOf(system, pool)
+					system.Root.Poison(pool)
+					actorstest.Sleep(10 * time.Second)
+					if routeesOf(t, system, pool); ended() == 0 || !quick.has(want) || worker.has(want) != (kind == "pool") {
+						t.Errorf("it has ended after %v; a routee has %v, and the worker %v", ended(), quick.got, worker.got)
+					}
+					if actorstest.Sleep(longJob); !hung.has(append([]int{0, 1, 2, 3}, want...)) {
+						t.Errorf("the routee that hung has %v", hung.got)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
+	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, "a bad message") }
+	for name, c := range map[string]struct {
+		end   func(*actor.RootContext, *actor.PID)
+		why   string
+		after func(system *actor.ActorSystem, stop func())
+	}{
+		"until it ends":        {(*actor.RootContext).Poison, "", func(*actor.ActorSystem, func()) { time.Sleep(longJob) }},
+		"until its tree stops": {(*actor.RootContext).Stop, "", func(_ *actor.ActorSystem, stop func()) { go stop() }},
+		"until it is abandoned": {fail, " after a worker's failure", func(system *actor.ActorSystem, _ func()) {
+			_ = supervisor.TerminateChild(context.Background(), system, system.NewLocalPID("top"), "child")
+			time.Sleep(10 * time.Second)
+		}},
+	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			slow := &slowProcess{takes: longJob}
-			routee, _ := system.ProcessRegistry.Add(slow, "routee")
-			stop, _ := spawnWays()["supervised"](t, system, router.NewRandomGroup(routee))
-			defer stop()
-			group := routerIn(system)
-			for n := range 3 {
-				system.Root.Send(group, &router.BroadcastMessage{Message: n})
+			var w crew
+			stop, _ := spawnWays()["supervised in a tree"](t, system, router.NewRoundRobinPool(2, w.slowly))
+			stop = sync.OnceFunc(stop)
+			system.Root.Send(routerIn(system), longJob)
+			actorstest.Sleep(time.Second)
+			c.end(system.Root, routerIn(system))
+			actorstest.Sleep(9 * time.Second)
+			early := app.SlowRouters(system)
+			actorstest.Sleep(2 * time.Second)
+			slow := app.SlowRouters(system)
+			if len(early) != 0 || len(slow) != 1 || slow[0].Instance != "news/reader" || slow[0].Why != "router top/child is slow to stop"+c.why {
+				t.Errorf("%s: after 9 s there are %v, and after 11 s %v", name, early, slow)
 			}
-			system.Root.Poison(group)
-			actorstest.Sleep(time.Minute)
-			if err := system.Root.RequestFuture(group, 1, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-				t.Errorf("a request behind the Poison has %v", err)
+			c.after(system, stop)
+			if actorstest.Sleep(time.Second); len(app.SlowRouters(system)) != 0 {
+				t.Errorf("%s: it is still listed", name)
 			}
-			if isStopped {
-				system.Root.Stop(group)
-				actorstest.Sleep(11 * time.Second)
-				routeesOf(t, system, group)
-			}
-			actorstest.Sleep(3 * longJob)
-			if routeesOf(t, system, group); slow.posts.Load() != want {
-				t.Errorf("the routee has %d broadcasts, want %d", slow.posts.Load(), want)
-			}
+			actorstest.Sleep(longJob)
+			stop()
 		})
 	}
+}
+
+func TestARouterThatWasAbandonedInTimeIsNotListed(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["supervised in a tree"](t, system, router.NewRoundRobinPool(1, w.slowly))
+		defer stop()
+		system.Root.Send(routerIn(system), longJob)
+		actorstest.Sleep(time.Second)
+		_ = supervisor.TerminateChild(t.Context(), system, system.NewLocalPID("top"), "child") // the call may end before the child
+		if actorstest.Sleep(time.Minute); len(app.SlowRouters(system)) != 0 {
+			t.Errorf("there are %v", app.SlowRouters(system))
+		}
+		actorstest.Sleep(longJob)
+	})
 }
 
 func TestTheStopOfATreeWaitsForNoBacklogOfBroadcasts(t *testing.T) {

@@ -4,7 +4,6 @@ package app_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -81,9 +80,8 @@ func TestAPoisonedPoolFinishesJobsOfAnyLength(t *testing.T) {
 						system.Root.Send(pool, n)
 					}
 					system.Root.Poison(pool)
-					if err := system.Root.RequestFuture(pool, 2, time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-						t.Errorf("a request behind the Poison has %v", err)
-					}
+					system.Root.Send(pool, 5) // it follows the pill
+					actorstest.Sleep(time.Second)
 					routeesOf(t, system, pool)
 					for tick := 0; ended() == 0 && tick < 4000; tick++ {
 						if w.living.Load() > 1 {
@@ -267,6 +265,155 @@ func TestASupervisorReplacesAPoolThatWaitsForAHungWorker(t *testing.T) {
 			}
 			routeesOf(t, system, next)
 			actorstest.Sleep(longJob)
+		})
+	}
+}
+
+// A lineage is a worker with one actor in each generation below it. Its youngest calls misbehave first at each message.
+func lineage(living *crew, below int, misbehave func(actor.Context)) actor.ReceiveFunc {
+	return func(c actor.Context) {
+		if _, starts := c.Message().(*actor.Started); starts && below > 0 {
+			c.Spawn(actor.PropsFromFunc(lineage(living, below-1, misbehave)))
+		}
+		living.Receive(c)
+		if below == 0 {
+			misbehave(c)
+		}
+	}
+}
+
+// brokenStops are all ways in which Proto.Actor leaves a stop unfinished, without any code that hangs.
+func brokenStops() map[string]func(actor.Context) {
+	panicAt := func(kind string) func(actor.Context) {
+		return func(c actor.Context) {
+			switch c.Message().(type) {
+			case *actor.Started:
+				c.Send(c.Spawn(actor.PropsFromFunc(new(crew).Receive)), 2*time.Second) // the stop waits for this child
+			case *actor.Stopping:
+				c.Send(c.Self(), true)
+			}
+			if fmt.Sprintf("%T", c.Message()) == kind {
+				panic("in its stop")
+			}
+		}
+	}
+	return map[string]func(actor.Context){
+		"Stopping": panicAt("*actor.Stopping"), "Terminated": panicAt("*actor.Terminated"), "Stopped": panicAt("*actor.Stopped"),
+		"a message": panicAt("bool"),
+		"a late Restart": func(c actor.Context) {
+			if _, stops := c.Message().(*actor.Stopping); stops {
+				self, _ := c.ActorSystem().ProcessRegistry.Get(c.Self())
+				self.SendSystemMessage(c.Self(), &actor.Restart{})
+			}
+			panicAt("")(c)
+		},
+	}
+}
+
+func TestNothingBelowAPoolLeavesItsStopUnfinished(t *testing.T) {
+	for _, way := range []string{"supervised", "supervised in a tree"} {
+		for name, misbehave := range brokenStops() {
+			for depth := range 3 {
+				for how, end := range map[string]any{"a panic": "a bad message", "a Poison": &actor.PoisonPill{}} {
+					t.Run(fmt.Sprint(way, ", ", name, " at depth ", depth, ", after ", how), func(t *testing.T) {
+						actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+							var w crew
+							warnings := countWarnings(system, "has panicked after")
+							stop, _ := spawnWays()[way](t, system, router.NewRoundRobinPool(1, actor.WithFunc(lineage(&w, depth, misbehave))))
+							pool := routerIn(system)
+							former := routeesOf(t, system, pool)[0]
+							actorstest.Sleep(time.Second)
+							system.Root.Send(pool, end)
+							actorstest.Sleep(5 * time.Second)
+							_, isRegistered := system.ProcessRegistry.GetLocal(former.GetId())
+							if next := routeesOf(t, system, pool); len(next) != 1 || isRegistered || w.living.Load() != int64(depth+1) {
+								t.Errorf("the workers are %v after %v, and %d actors live", next, former, w.living.Load())
+							}
+							isSuspended := name == "a message" && depth == 0 && how == "a panic"
+							if want := way == "supervised" && name != "a late Restart" && !isSuspended; (warnings.Load() == 1) != want {
+								t.Errorf("there are %d warnings", warnings.Load()) // a tree logs such a panic as an error
+							}
+							stop()
+							actorstest.Sleep(5 * time.Second)
+						})
+					})
+				}
+			}
+		}
+	}
+}
+
+func TestThePropsBelowAPoolWorkAsTheyWereWritten(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var chains, forwarded atomic.Int64
+		sink := system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+			if _, starts := c.Message().(*actor.Started); starts {
+				forwarded.Add(1)
+			}
+		}))
+		counted := actor.PropsFromFunc(func(actor.Context) {}, actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc {
+			chains.Add(1)
+			return next
+		}))
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(2, actor.WithFunc(func(c actor.Context) {
+			if _, starts := c.Message().(*actor.Started); starts {
+				c.Spawn(counted)
+				c.Forward(sink) // Proto.Actor refuses that, unless the actor has a middleware
+			}
+		})))
+		defer stop()
+		if actorstest.Sleep(time.Second); chains.Load() != 1 || forwarded.Load() != 1 {
+			t.Errorf("the middleware was made %d times, and the sink got Started %d times", chains.Load(), forwarded.Load())
+		}
+	})
+}
+
+// An urgent message overtakes others in a priority mailbox.
+type urgent struct{ done func() }
+
+func (urgent) GetPriority() int8 { return 7 }
+
+// A droppingMailbox loses each pill. After a loss, actor.BoundedDropping spins, which keeps virtual time from passing.
+type droppingMailbox struct{ actor.Mailbox }
+
+func dropping() actor.Mailbox { return droppingMailbox{actor.Unbounded()()} }
+
+func (m droppingMailbox) PostUserMessage(msg any) {
+	if _, isPill := msg.(*actor.PoisonPill); !isPill {
+		m.Mailbox.PostUserMessage(msg)
+	}
+}
+
+func TestAPoisonedPoolLeavesLaterMessagesToTheMailboxOfItsWorker(t *testing.T) {
+	for name, c := range map[string]struct {
+		mailbox actor.MailboxProducer
+		want    int64 // of ten messages behind the Poison
+		ends    bool
+	}{
+		"plain": {actor.Unbounded(), 0, true}, "priority": {actor.UnboundedPriority(), 10, true}, "dropping": {dropping, 10, false},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var w crew
+			var done atomic.Int64
+			stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, actor.WithMailbox(c.mailbox), actor.WithFunc(func(c actor.Context) {
+				if job, is := c.Message().(urgent); is {
+					job.done()
+				}
+				w.Receive(c)
+			})))
+			defer stop()
+			pool := routerIn(system)
+			ended := endOf(system, pool)
+			system.Root.Send(pool, time.Second)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Poison(pool)
+			for range 10 {
+				system.Root.Send(pool, urgent{func() { done.Add(1) }})
+			}
+			actorstest.Sleep(time.Minute)
+			if err := system.Root.RequestFuture(pool, 1, time.Second).Wait(); err != nil || done.Load() != c.want || (ended() > 0) != c.ends {
+				t.Errorf("%s: %d later messages are handled, the pool has ended after %v, and a request has %v", name, done.Load(), ended(), err)
+			}
 		})
 	}
 }

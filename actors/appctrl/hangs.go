@@ -33,8 +33,10 @@ func Hangs(system *actor.ActorSystem) []app.Hang { return listed(&hung, system, 
 var slow sync.Map
 
 // Slow returns the applications of an actor system that have been in their stop, or in one unchecked message, for 12 s, and are still
-// waited for. The oldest comes first.
-func Slow(system *actor.ActorSystem) []app.Hang { return listed(&slow, system, nil) }
+// waited for. It includes app.SlowRouters. The oldest comes first.
+func Slow(system *actor.ActorSystem) []app.Hang {
+	return listed(&slow, system, app.SlowRouters(system))
+}
 
 // listed adds an actor system's part of hung or slow to hangs, and sorts them.
 func listed(all *sync.Map, system *actor.ActorSystem, hangs []app.Hang) []app.Hang {

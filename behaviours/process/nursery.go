@@ -113,6 +113,9 @@ func Abandon(ctx actor.Context, child *actor.PID) {
 	registry := ctx.ActorSystem().ProcessRegistry
 	if proc, ok := registry.Get(child); ok {
 		planeOf(ctx.ActorSystem()).fire(proc, ErrKilled)
+		if router := poolOf(proc); router != nil {
+			router.abandon()
+		}
 	}
 	// protoactor keeps a parent from ending as long as it counts the child among its own.
 	if self, ok := registry.Get(ctx.Self()); ok {

@@ -3,11 +3,9 @@ package process
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -24,8 +22,8 @@ import (
 //  1. A Touch is answered when every worker has answered one.
 //  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
-//  4. Messages are refused until all workers are spawned, and once the pool is poisoned or stops.
-//  5. A stop waits for the workers' present messages, and a Poison for their backlogs and the queued broadcasts, however long they take.
+//  4. Messages are refused until all workers are spawned, and once the pool stops. A poisoned pool goes on routing, behind the pills.
+//  5. A stop waits for the workers' present messages, and a Poison for their backlogs, however long they take.
 //     Only a supervisor's Shutdown gives up on them, since a slow job looks like a hung one.
 type pool struct {
 	*hostapi.Router
@@ -35,20 +33,20 @@ type pool struct {
 	running context.Context // ends when the pool begins to stop; its cause is the exit reason
 	cancel  context.CancelCauseFunc
 
-	isPoisoned atomic.Bool
-	warning    sync.Once
+	warning sync.Once
 
 	mu          sync.Mutex
-	pid, parent *actor.PID // nil until the spawn has returned
-	workers     map[*actor.PID]poolWorker
+	pid, parent *actor.PID                   // nil until the spawn has returned
+	workers     map[*actor.PID]chan struct{} // a channel is closed when its worker has ended
 	watchers    []*actor.PID
 	wasEmptied  bool // the latest change of workers was the end of the last one
 	headEnded   bool
 	isOver      bool // the name is free
+	isAbandoned bool // the parent no longer waits for the pool
 }
 
 func newPool(router *hostapi.Router) actor.Process {
-	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]poolWorker{}}
+	p := &pool{Router: router, plane: planeOf(router.System), name: router.System.NewLocalPID(router.ID), workers: map[*actor.PID]chan struct{}{}}
 	p.proc = actor.NewActorProcess(p)
 	p.running, p.cancel = context.WithCancelCause(context.Background())
 	// The Watch comes before anybody can stop the pool: a head that is stopping would answer at once, while it still has its name.
@@ -86,24 +84,6 @@ func (p *pool) stopWith(reason error) {
 	p.Head.Stop(p.HeadPID)
 }
 
-// slowEnd is the time for which protoactor's Stop and Poison wait for a router.
-const slowEnd = 10 * time.Second
-
-// warnOfSlowEnd logs once if the pool has not ended in time.
-func (p *pool) warnOfSlowEnd() {
-	p.warning.Do(func() {
-		time.AfterFunc(slowEnd, func() {
-			p.mu.Lock()
-			isOver := p.isOver
-			p.mu.Unlock()
-			if !isOver {
-				p.System.Logger().Warn("a router that is to end is still busy, and refuses messages",
-					slog.String("actor", p.ID), slog.Any("reason", cmp.Or(p.reason(), ErrShutdown)))
-			}
-		})
-	})
-}
-
 func (p *pool) finish() {
 	p.System.ProcessRegistry.Remove(p.pid)
 	p.plane.fire(p.proc, p.reason())
@@ -111,6 +91,7 @@ func (p *pool) finish() {
 	watchers := p.watchers
 	p.watchers, p.isOver = nil, true
 	p.mu.Unlock()
+	p.plane.slowPools.Delete(p)
 	for _, watcher := range watchers {
 		p.tellEnd(watcher)
 	}
@@ -123,7 +104,7 @@ func (p *pool) tellEnd(to *actor.PID) {
 	}
 }
 
-func (p *pool) liveWorkers() map[*actor.PID]poolWorker {
+func (p *pool) liveWorkers() map[*actor.PID]chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.workers)
@@ -134,9 +115,8 @@ func (p *pool) PostUserMessage(envelope any) {
 	msg := actor.UnwrapEnvelopeMessage(envelope)
 	_, isTouch := msg.(*actor.Touch)
 	pill, isPill := msg.(*actor.PoisonPill)
-	switch isStopping, isPoisoned := p.running.Err() != nil, p.isPoisoned.Load(); {
+	switch isStopping := p.running.Err() != nil; {
 	case isStopping && (isTouch || isPill): // their senders watch for the end
-	case isPoisoned && isTouch:
 	case isTouch:
 		go p.touchAll(actor.UnwrapEnvelopeSender(envelope))
 	case isPill && !p.IsSpawned(): // nothing has been routed
@@ -144,10 +124,8 @@ func (p *pool) PostUserMessage(envelope any) {
 	case pill == promptPill:
 		p.poisonWorkers()
 	case isPill:
-		if !p.isPoisoned.Swap(true) {
-			go p.endBehindBacklog()
-		}
-	case !p.IsSpawned(), isStopping, isPoisoned && !asksForRoutees(msg):
+		hostapi.PostWithinLimit(p.poisonBehindBroadcasts) // the sender's next message follows the pills
+	case !p.IsSpawned(), isStopping:
 		refuseUnrouted(p.System, p.name, envelope)
 	default:
 		route(p.System, p.Proxy, p.name, envelope)
@@ -166,13 +144,13 @@ func (p *pool) touchAll(sender *actor.PID) {
 		return
 	}
 	var touches sync.WaitGroup // side by side, so that the order of a map does not decide when a worker is touched
-	for pid, worker := range p.liveWorkers() {
+	for pid, ended := range p.liveWorkers() {
 		touches.Go(func() {
 			if Touch(ctx, p.System, pid) == nil {
 				return
 			}
 			select {
-			case <-worker.ended:
+			case <-ended:
 			case <-ctx.Done():
 			}
 		})

@@ -2,7 +2,8 @@ package process
 
 import (
 	"context"
-	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -13,25 +14,22 @@ var promptPill = &actor.PoisonPill{}
 // queued broadcasts at any other pill, but not at this one.
 func PromptPoisonPill() *actor.PoisonPill { return promptPill }
 
-// endBehindBacklog carries out a Poison.
-func (p *pool) endBehindBacklog() {
+// poisonBehindBroadcasts carries out a Poison.
+func (p *pool) poisonBehindBroadcasts() {
 	p.warnOfSlowEnd()
+	hurry := p.Hurry()
 	broadcasting, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
 	_ = Touch(broadcasting, p.System, p.HeadPID)
+	hurry.Stop()
 	p.poisonWorkers()
 }
 
 // poisonWorkers ends the pool with its last worker, and a group router at once.
 func (p *pool) poisonWorkers() {
-	workers := p.liveWorkers()
+	workers := slices.Collect(maps.Keys(p.liveWorkers()))
 	if len(workers) == 0 {
 		p.stopWith(ErrShutdown)
 	}
-	for worker := range workers {
-		go p.System.Root.Poison(worker) // a worker with a full mailbox must not hold up the pills of other workers
-	}
+	p.Poison(workers)
 }
-
-// asksForRoutees reports whether a message is the one that a poisoned router still answers. With it, a program finds the busy workers.
-func asksForRoutees(msg any) bool { return fmt.Sprintf("%T", msg) == "*router.GetRoutees" }

@@ -22,7 +22,7 @@ type spawnRecord struct {
 func (r *spawnRecord) note(made actor.Context) bool {
 	if id, belowHead := strings.CutSuffix(made.Parent().GetId(), hostapi.HeadSuffix); belowHead {
 		if p := poolAt(made.ActorSystem(), id); p != nil {
-			p.addWorker(made)
+			p.addWorker(made.Self())
 			return false
 		}
 	}

@@ -46,6 +46,7 @@ type plane struct {
 
 	plain     plainWatches
 	vacancies vacancies
+	slowPools sync.Map // the time at which each *pool became a SlowRouter
 
 	outcomes outcomes.Board
 	gate     sched.Gate

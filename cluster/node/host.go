@@ -28,6 +28,8 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "producer", reflect.TypeFor[actor.ProducerWithActorSystem]()},
 		{props, "mailboxProducer", reflect.TypeFor[actor.MailboxProducer]()},
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
+		{props, "receiverMiddlewareChain", reflect.TypeFor[actor.ReceiverFunc]()},
+		{props, "spawnMiddleware", reflect.TypeFor[[]actor.SpawnMiddleware]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},

@@ -79,7 +79,7 @@ func (m *PrimedMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatche
 func (m *PrimedMailbox) PostUserMessage(msg any) {
 	m.prime(nil)
 	if !m.isDefault && isStartTouch(msg) {
-		postWithinLimit(m.Mailbox.PostUserMessage, msg)
+		PostWithinLimit(func() { m.Mailbox.PostUserMessage(msg) })
 		return
 	}
 	m.Mailbox.PostUserMessage(msg)

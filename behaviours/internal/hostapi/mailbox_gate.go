@@ -38,7 +38,7 @@ func (g *gate) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.D
 // PostUserMessage implements actor.Mailbox.
 func (g *gate) PostUserMessage(msg any) {
 	if isStartTouch(msg) {
-		postWithinLimit(g.postUser, msg)
+		PostWithinLimit(func() { g.postUser(msg) })
 		return
 	}
 	g.postUser(msg)

@@ -18,12 +18,12 @@ func isStartTouch(envelope any) bool {
 // postLimit is ample for a mailbox that has room, on a busy processor too.
 const postLimit = 100 * time.Millisecond
 
-// postWithinLimit waits up to postLimit for a post. A slower post goes on in the background.
-func postWithinLimit(post func(any), envelope any) {
+// PostWithinLimit waits up to postLimit for a post. A slower post goes on in the background.
+func PostWithinLimit(post func()) {
 	posted := make(chan struct{})
 	go func() {
 		defer close(posted)
-		post(envelope)
+		post()
 	}()
 	select {
 	case <-posted:

@@ -13,6 +13,9 @@ var (
 	producerOf   = field[actor.ProducerWithActorSystem]("producer")
 	mailboxOf    = field[actor.MailboxProducer]("mailboxProducer")
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
+
+	receiverChainOf   = field[actor.ReceiverFunc]("receiverMiddlewareChain")
+	spawnMiddlewareOf = field[[]actor.SpawnMiddleware]("spawnMiddleware")
 )
 
 var mailboxField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("mailbox")

@@ -98,7 +98,8 @@ func init() {
 		}
 		s.router.Proxy, _ = system.ProcessRegistry.GetLocal(s.router.ID)
 		system.ProcessRegistry = s.router.System.ProcessRegistry // the proxy keeps the copy
-		head, err := spawn(s.router.System, id, props.Configure(PrimeMailbox, stoppableHead, actor.WithOnInit(s.takeName)), s.SpawnerContext)
+		props.Configure(PrimeMailbox, stoppableHead, actor.WithSpawnMiddleware(finishStops), actor.WithOnInit(s.takeName))
+		head, err := spawn(s.router.System, id, props, s.SpawnerContext)
 		if err != nil {
 			s.giveUp()
 		}

@@ -9,36 +9,64 @@ import (
 )
 
 // stoppableHead is an option for the Props of a router's head, after the one that chooses its mailbox. The head sends a broadcast within
-// Receive, so the full mailbox of a hung routee would keep it from ever handling its Stop.
+// Receive, so the full mailbox of a hung routee would keep the router from ever ending.
 func stoppableHead(props *actor.Props) {
-	patience, giveUp := context.WithCancel(context.Background())
-	produce, mailbox := *producerOf(props), *mailboxOf(props)
-	*producerOf(props) = func(system *actor.ActorSystem) actor.Actor { return head{produce(system), patience} }
-	*mailboxOf(props) = func() actor.Mailbox { return headMailbox{mailbox(), giveUp} }
+	produce, mailbox := *producerOf(props), newHeadMailbox((*mailboxOf(props))())
+	*producerOf(props) = func(system *actor.ActorSystem) actor.Actor { return head{produce(system), mailbox} }
+	*mailboxOf(props) = func() actor.Mailbox { return mailbox }
 }
 
-// sendLimit is how long a head goes on waiting at a full mailbox after a Stop. It ends within the 10 s for which a router's Stop waits.
+// sendLimit is how long a head goes on waiting at full mailboxes after a Stop or a Poison. It ends within the 10 s for which those wait.
 const sendLimit = 9 * time.Second
 
-// A headMailbox tells its head that a Stop has waited for sendLimit.
+// A headMailbox knows whether the end of its head is overdue.
 type headMailbox struct {
 	actor.Mailbox
-	giveUp func()
+	patience  context.Context // ends when a Stop or a Poison has waited for sendLimit
+	giveUp    func()
+	isStopped atomic.Bool
+	courier   courier
+}
+
+func newHeadMailbox(inner actor.Mailbox) *headMailbox {
+	m := &headMailbox{Mailbox: inner}
+	m.patience, m.giveUp = context.WithCancel(context.Background())
+	return m
 }
 
 // PostSystemMessage implements actor.Mailbox.
-func (m headMailbox) PostSystemMessage(msg any) {
-	if _, stops := msg.(*actor.Stop); stops {
+func (m *headMailbox) PostSystemMessage(msg any) {
+	if _, stops := msg.(*actor.Stop); stops && !m.isStopped.Swap(true) {
 		time.AfterFunc(sendLimit, m.giveUp)
 	}
 	m.Mailbox.PostSystemMessage(msg)
 }
 
-// A head waits for the sends of each message, which keeps their order. When its Stop is overdue, it passes over full mailboxes, and
-// makes dead letters of later messages.
+// headMailbox returns one that belongs to no head if the user's own spawn function has made the router.
+func (r *Router) headMailbox() *headMailbox {
+	if m, isOurs := MailboxOf(r.Head).(*headMailbox); isOurs {
+		return m
+	}
+	return newHeadMailbox(nil)
+}
+
+// Hurry has the head leave its sends to the background after sendLimit, unless the timer is stopped.
+func (r *Router) Hurry() *time.Timer { return time.AfterFunc(sendLimit, r.headMailbox().giveUp) }
+
+// Poison sends each worker a pill, behind what the head has left to the background. It waits only briefly for room in a mailbox.
+func (r *Router) Poison(workers []*actor.PID) {
+	var pills []send
+	for _, worker := range workers {
+		pills = append(pills, send{worker, func() { r.System.Root.Poison(worker) }})
+	}
+	r.headMailbox().courier.take(pills).await()
+}
+
+// A head waits for the sends of each message, which keeps their order. When its end is overdue, it leaves them to the courier. If that is
+// so after a Stop, it makes dead letters of later messages.
 type head struct {
 	actor.Actor
-	patience context.Context // ends when a Stop is overdue
+	mailbox *headMailbox
 }
 
 // Receive implements actor.Actor.
@@ -49,38 +77,49 @@ func (h head) Receive(ctx actor.Context) {
 	}
 	out := &outbox{Context: ctx}
 	h.Actor.Receive(out)
-	if len(out.sends) == 0 {
-		return
-	}
-	if h.patience.Err() != nil {
+	switch isOverdue := h.mailbox.patience.Err() != nil; {
+	case len(out.sends) == 0:
+	case isOverdue && h.mailbox.isStopped.Load():
 		ctx.ActorSystem().DeadLetter.SendUserMessage(ctx.Self(), &actor.MessageEnvelope{Message: ctx.Message(), Sender: ctx.Sender()})
-		return
+	case isOverdue:
+		h.mailbox.courier.take(out.sends)
+	default:
+		h.await(out)
 	}
+}
+
+func (h head) await(out *outbox) {
+	flushed := out.flush()
 	select {
-	case panicked := <-out.flush():
+	case panicked := <-flushed:
 		if panicked != nil {
 			panic(panicked)
 		}
-	case <-h.patience.Done():
-		out.flushAtOnce()
+	case <-h.mailbox.patience.Done():
+		courier, count := &h.mailbox.courier, int64(len(out.sends))
+		begun := min(out.begun.Swap(count), count)
+		if begun > 0 { // later sends to that recipient have to follow the one that is under way
+			courier.take([]send{{out.sends[begun-1].to, func() { <-flushed }}})
+		}
+		courier.take(out.sends[begun:]).await()
 	}
 }
 
 // An outbox collects what a head sends during one message.
 type outbox struct {
 	actor.Context
-	sends []func()
-	begun atomic.Int64 // how many of sends somebody has taken on
+	sends []send
+	begun atomic.Int64 // how many of sends flush has taken on
 }
 
 // Send implements actor.Context.
 func (o *outbox) Send(to *actor.PID, msg any) {
-	o.sends = append(o.sends, func() { o.Context.Send(to, msg) })
+	o.sends = append(o.sends, send{to, func() { o.Context.Send(to, msg) }})
 }
 
 // RequestWithCustomSender implements actor.Context.
 func (o *outbox) RequestWithCustomSender(to *actor.PID, msg any, sender *actor.PID) {
-	o.sends = append(o.sends, func() { o.Context.RequestWithCustomSender(to, msg, sender) })
+	o.sends = append(o.sends, send{to, func() { o.Context.RequestWithCustomSender(to, msg, sender) }})
 }
 
 // Respond implements actor.Context.
@@ -98,24 +137,8 @@ func (o *outbox) flush() <-chan any {
 	go func() {
 		defer func() { sent <- recover() }()
 		for next := o.begun.Add(1); next <= int64(len(o.sends)); next = o.begun.Add(1) {
-			o.sends[next-1]()
+			o.sends[next-1].post()
 		}
 	}()
 	return sent
-}
-
-// flushAtOnce makes the remaining sends side by side, and waits up to postLimit for them. It drops their panics, since the head is ending.
-func (o *outbox) flushAtOnce() {
-	limit, cancel := context.WithTimeout(context.Background(), postLimit)
-	defer cancel()
-	var flushes []<-chan any
-	for range int64(len(o.sends)) - o.begun.Load() {
-		flushes = append(flushes, o.flush())
-	}
-	for _, sent := range flushes {
-		select {
-		case <-sent:
-		case <-limit.Done():
-		}
-	}
 }

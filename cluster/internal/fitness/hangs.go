@@ -14,7 +14,7 @@ func HangAlarms(hangs []app.Hang) []admin.Alarm {
 	return firstOfEachGroup(hangs, model.AlarmActorHung, "was abandoned")
 }
 
-// SlowAlarms names the first application of each group on one member whose stop or message takes long.
+// SlowAlarms names the first application of each group on one member whose stop, message or router takes long.
 func SlowAlarms(slow []app.Hang) []admin.Alarm {
 	return firstOfEachGroup(slow, model.AlarmActorSlow, "is waited for")
 }

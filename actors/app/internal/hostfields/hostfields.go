@@ -42,6 +42,14 @@ func Pin(pid *actor.PID, to actor.Process) {
 	atomic.StorePointer((*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(pid), cacheOffset())), unsafe.Pointer(&to))
 }
 
+// Pinned returns the process that a PID value leads to, or nil if that has not been looked up.
+func Pinned(pid *actor.PID) actor.Process {
+	if to := (*actor.Process)(atomic.LoadPointer((*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(pid), cacheOffset())))); to != nil {
+		return *to
+	}
+	return nil
+}
+
 // cacheOffset is where a PID keeps its process.
 var cacheOffset = sync.OnceValue(func() uintptr {
 	pid := &actor.PID{}
