@@ -300,6 +300,24 @@ func TestAPoisonedRouterOutlastsAHungRouteeAndLosesNoBroadcast(t *testing.T) {
 	}
 }
 
+func TestAStopDoesNotPutOffTheEndOfAPoisonedRouter(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		full := system.Root.Spawn(actor.PropsFromFunc(new(reader).Receive, actor.WithMailbox(semaphore)))
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRandomGroup(full))
+		defer stop()
+		group := routerIn(system)
+		hangAndFill(system, full)
+		system.Root.Send(group, &router.BroadcastMessage{Message: 4})
+		ended := endOf(system, group)
+		system.Root.Poison(group)
+		actorstest.Sleep(8 * time.Second)
+		system.Root.Stop(group)
+		if actorstest.Sleep(longJob); ended() == 0 || ended() >= 10*time.Second {
+			t.Errorf("it has ended after %v", ended())
+		}
+	})
+}
+
 func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
 	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, "a bad message") }
 	for name, c := range map[string]struct {

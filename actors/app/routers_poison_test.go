@@ -368,6 +368,43 @@ func TestThePropsBelowAPoolWorkAsTheyWereWritten(t *testing.T) {
 	})
 }
 
+// Three actors have the same Props, whose middleware lets two of them have a child.
+func TestTheActorsBelowAPoolShareTheStateOfTheirSpawnMiddleware(t *testing.T) {
+	quota := actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc {
+		var spawns atomic.Int64
+		return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+			if spawns.Add(1) > 2 {
+				return nil, actor.ErrNameExists
+			}
+			return next(system, id, props, parent)
+		}
+	})
+	parentOf := func(child *actor.Props) actor.PropsOption {
+		return actor.WithFunc(func(c actor.Context) {
+			if _, starts := c.Message().(*actor.Started); starts {
+				_, _ = c.SpawnNamed(child, "child")
+			}
+		})
+	}
+	for _, c := range []struct {
+		way   string
+		depth int
+	}{{"supervised", 0}, {"supervised", 1}, {"supervised in a tree", 0}} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var youngest crew
+			worker := []actor.PropsOption{parentOf(actor.PropsFromFunc(youngest.Receive)), quota}
+			for range c.depth {
+				worker = []actor.PropsOption{parentOf(actor.PropsFromFunc(nil, worker...))}
+			}
+			stop, _ := spawnWays()[c.way](t, system, router.NewRoundRobinPool(3, worker...))
+			defer stop()
+			if actorstest.Sleep(time.Second); youngest.living.Load() != 2 {
+				t.Errorf("%v: %d were spawned", c, youngest.living.Load())
+			}
+		})
+	}
+}
+
 // An urgent message overtakes others in a priority mailbox.
 type urgent struct{ done func() }
 

@@ -20,8 +20,9 @@ func (p *pool) poisonBehindBroadcasts() {
 	hurry := p.Hurry()
 	broadcasting, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
-	_ = Touch(broadcasting, p.System, p.HeadPID)
-	hurry.Stop()
+	if Touch(broadcasting, p.System, p.HeadPID) == nil { // a Stop ends the Touch, and must not put off the limit
+		hurry.Stop()
+	}
 	p.poisonWorkers()
 }
 

@@ -3,19 +3,20 @@ package hostapi
 import (
 	"log/slog"
 	"runtime/debug"
-	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// finishStops is the spawn middleware of a router's head, and of all actors below it. Proto.Actor never finishes a stop during which the
-// actor panics or gets a late Restart, and a pool would wait for that actor for ever. In an application, package app has the same rule,
-// and comes first.
+// finishStops is the spawn middleware of a router's head, and of the actors below it that have no other. Proto.Actor never finishes a stop
+// during which the actor panics or gets a late Restart, and a pool would wait for that actor for ever. In an application, package app has
+// the same rule for all actors, and comes first.
 func finishStops(next actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-		own := *props // Clone would make the middleware anew, whose state the actors of one Props share
-		*spawnMiddlewareOf(&own) = slices.Clip(*spawnMiddlewareOf(props))
-		own.Configure(actor.WithSpawnMiddleware(finishStops))
+		// The actors of one Props share the state of its middleware. Clone would make that anew, and so would a further middleware.
+		own := *props
+		if len(*spawnMiddlewareOf(props)) == 0 {
+			own.Configure(actor.WithSpawnMiddleware(finishStops))
+		}
 		if isForOneActor := *spawnerOf(props) == nil; isForOneActor {
 			produce := *mailboxOf(props)
 			if produce == nil {
