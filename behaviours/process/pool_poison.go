@@ -20,7 +20,7 @@ func (p *pool) poisonBehindBroadcasts() {
 	hurry := p.Hurry()
 	broadcasting, cancel := context.WithTimeout(p.running, touchAtMost)
 	defer cancel()
-	if Touch(broadcasting, p.System, p.HeadPID) == nil { // a Stop ends the Touch, and must not put off the limit
+	if Touch(broadcasting, p.System, p.HeadPID) == nil { // after a Stop the Touch fails, and the timer has to run on
 		hurry.Stop()
 	}
 	p.poisonWorkers()

@@ -12,7 +12,7 @@ import (
 // the same rule for all actors, and comes first.
 func finishStops(next actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-		// The actors of one Props share the state of its middleware. Clone would make that anew, and so would a further middleware.
+		// The actors of one Props share the state of its middleware. Clone and WithSpawnMiddleware rebuild the chain, which resets that state.
 		own := *props
 		if len(*spawnMiddlewareOf(props)) == 0 {
 			own.Configure(actor.WithSpawnMiddleware(finishStops))
