@@ -4,16 +4,23 @@ package main
 
 import (
 	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/gendac/gendac/bench/rig"
 )
 
-// The unit is restarted at once by systemd, and notes each stop in order.
+// The unit is restarted at once by systemd, and notes each start, and each stop in order.
 const tillUnit = `[Service]
-ExecStart=/bin/sh -c 'trap "echo stopped >>/run/acts; exit" TERM; sleep 4321 & wait'
+ExecStart=/bin/sh -c 'echo started >>/run/acts; trap "echo stopped >>/run/acts; exit" TERM; sleep 4321 & wait'
 Restart=always
 RestartSec=0
+`
+
+// slowSystemctl gives Restart= time to act between two commands of the tether, as a busy machine does.
+const slowSystemctl = `#!/bin/sh
+case "$*" in *"stop --no-block"*) sleep 0.5 ;; esac
+exec /usr/bin/systemctl "$@"
 `
 
 func needSystemd(t *testing.T) {
@@ -32,6 +39,8 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	r.write("units/till@.service", tillUnit)
 	r.write("units/broken.service", "[Service]\nType=notify\nExecStart=/bin/false\n")
 	r.installUnits()
+	r.write("systemctl", slowSystemctl)
+	r.sh("a1", "cp /mnt/systemctl /usr/sbin")
 	const (
 		look    = "echo $(systemctl is-active till@1) $(pgrep -cf '^sleep 4321')"
 		stopped = "^(inactive|failed) 0$"
@@ -70,6 +79,10 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	onlyOn("a1", "b1")
 
 	t.Log("the member and all its guards are killed at once")
+	acts := r.sh("a1", "cat /run/acts")
 	r.sh("a1", "all=\"$(cat /run/member) $(pgrep -P $(cat /run/member))\"; kill -STOP $all || true; kill -KILL $all || true")
 	r.sees("a1", look, stopped)
+	if now := r.sh("a1", "cat /run/acts"); now != acts {
+		t.Errorf("the unit has acted without a lease: %q", strings.TrimPrefix(now, acts))
+	}
 }

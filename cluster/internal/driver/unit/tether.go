@@ -41,14 +41,18 @@ func (u unit) tie(ctx context.Context, f family) (*os.File, error) {
 		"--property=DefaultDependencies=no", "--property=IgnoreOnIsolate=yes", // a shutdown stops the unit in order
 	}
 	parts, _ := f.split()
-	atEnd := func(verb string, units family) {
-		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(strings.Join(units.names(), " "))))
+	for _, name := range parts.names() {
+		args = append(args, "--property=After="+escape(name))
 	}
-	// The stop job keeps Restart= from undoing the kill, and the second kill is for a restart that came between. It spares ExecStop=, which a
-	// dependent unit may be running since the crash of a part.
-	atEnd("kill --signal=KILL", parts)
-	atEnd("stop --no-block", parts)
-	atEnd("kill --signal=KILL --kill-who=main", f)
+	atEnd := func(verb string, units ...string) {
+		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(strings.Join(units, " "))))
+	}
+	// The parts are frozen until they have stop jobs, which keep Restart= from undoing the kill. By After=, those jobs wait for the tether's
+	// own, so the kill meets no ExecStop= that they have begun. The last kill spares ExecStop=, which a dependent unit may be running by then.
+	atEnd("kill --signal=STOP", parts.names()...)
+	atEnd("stop --no-block", append([]string{string(u.tether())}, parts.names()...)...)
+	atEnd("kill --signal=KILL", parts.names()...)
+	atEnd("kill --signal=KILL --kill-who=main", f.names()...)
 	wait := []string{"--", "cat", fifo}
 	if parts.find(status.isDaemon) == nil { // the guard stops such a unit in its turn, as the last of a stack. The tether stands in for a guard that is killed
 		script := "cat '%s'; %s --quiet kill --signal=KILL -- '%s'; while kill -0 %d; do sleep 0.2; done 2>/dev/null"
