@@ -174,8 +174,8 @@ func isDismissed(cluster *genleader.Group, users *usergroups.Set, within time.Du
 }
 
 // keepVoting holds a removed member at the end of its stop, for as long as it has its vote back. It takes that back when a voter is
-// lost while the instances stop. If a later version lists the member again, it must give up its votes like any other that stops.
-// A call of Stop ends the wait.
+// lost while the instances stop, or while the member stays for routers. If a later version lists the member again, it must give up its
+// votes like any other that stops. A call of Stop ends the wait.
 //
 // The proof of its dismissal holds for the version dismissedBy. A vote that was only taken back needs no new proof: it makes an even number
 // of voters odd, which leaves the size of their majority as it is.

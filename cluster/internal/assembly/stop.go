@@ -54,20 +54,21 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		if !errors.Is(reason, ErrFailed) {
 			recordStop(ctx, n)
 		}
+		var unstopped error
 		if errors.Is(reason, ErrRemoved) {
-			_ = n.awaitStopped(ctx) // the vote may be needed whatever the result, and instances may stop meanwhile
-			n.keepVoting(version)
+			unstopped = windDownRemoved(ctx, n, version)
 			if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
 				reason = ErrRelisted
 			}
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
 			defer cancel()
-		}
-		if err := n.awaitStopped(ctx); err != nil {
-			problems = append(problems, err)
 		} else {
-			linger(ctx, n)
+			unstopped = windDown(ctx, n)
+		}
+		if unstopped != nil {
+			problems = append(problems, unstopped)
+		} else {
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}
@@ -86,6 +87,27 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		problems = append(problems, fmt.Errorf("node: not everything has ended: %w", context.Cause(ctx)))
 	}
 	return errors.Join(problems...)
+}
+
+// windDown waits for the instances, and then for the routers. Its error is that of awaitStopped.
+func windDown(ctx context.Context, n *Member) error {
+	if err := n.awaitStopped(ctx); err != nil {
+		return err
+	}
+	linger(ctx, n)
+	return nil
+}
+
+// windDownRemoved is windDown for a member that the version dismissedBy has removed. It may get its vote back during any wait, so
+// keepVoting comes last.
+func windDownRemoved(ctx context.Context, n *Member, dismissedBy uint64) error {
+	_ = n.awaitStopped(ctx) // the vote may be needed whatever the result, and instances may stop meanwhile
+	n.keepVoting(dismissedBy)
+	ctx, cancel := context.WithTimeout(context.Background(), leaveWithin)
+	defer cancel()
+	err := windDown(ctx, n)
+	n.keepVoting(dismissedBy)
+	return err
 }
 
 // linger stays for the routers, if they need that. The leader must then give this member no unit, since its agent has ended. An agent that
