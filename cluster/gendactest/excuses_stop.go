@@ -88,20 +88,24 @@ func (s stop) excuse() (excuse, voucher) {
 			return rule.excuse, voucher{}
 		}
 	}
-	apply, isUpdated := s.unspent(s.applies())
+	applies := s.applies()
 	command, isCommanded := s.unspentCommand(s.run.causes.like(s.concerning(moved, s.from, s.at)))
-	switch {
-	case isCommanded && (!isUpdated || s.leavesOutdated(apply.cause)):
-		return byCommand, command
+	if isCommanded {
+		applies = slices.DeleteFunc(applies, s.leavesOutdated)
+	}
+	switch apply, isUpdated := s.unspent(applies); {
 	case isUpdated:
 		return byVersion, apply
+	case isCommanded:
+		return byCommand, command
 	}
 	return noExcuse, voucher{}
 }
 
-// leavesOutdated says whether the successor has stood by since before an apply, which this stop then cannot have carried out.
+// leavesOutdated says whether the successor has stood by since before a new definition, which this stop then cannot have carried out.
+// A removal is carried out by any successor.
 func (s stop) leavesOutdated(apply cause) bool {
-	return s.next != nil && s.next.origin.began < apply.from
+	return apply.kind == redefined && s.next != nil && s.next.origin.began < apply.from
 }
 
 // unspentCommand picks the command that ends first, since one that was given earlier may still be on its way.

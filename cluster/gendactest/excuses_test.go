@@ -146,6 +146,37 @@ func TestASwitchoverDoesNotUseUpAnApplyThatOvertakesIt(t *testing.T) {
 	}
 }
 
+// The active's member is removed while the target of a move has yet to stand by. The old standby takes over, and then the move is done.
+func TestARemovalDoesNotUseUpAMoveThatItOvertakes(t *testing.T) {
+	const site = `
+cluster: c
+members: {m1: {}, m2: {}, m3: {}, m4: {}}
+applications: {db: {}}
+groups: [{name: db, on: [m1, m2, m3], run: [db], standby: 1}]`
+	s, err := parseScript("seed 1\n1s move db m3\n1.1s remove m1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	apps := app.Registry{"db": func() app.App { return slowToStandBy{} }}
+	out := play(t, defaults([]Option{Operations()}), parse(t, site), apps, s)
+	if len(out.problems) > 0 || !strings.Contains(out.timeline(), "starts as active on m3: takeover(m2)") {
+		t.Fatalf("%v\n%s", out.problems, out.timeline())
+	}
+	out = play(t, defaults([]Option{Operations(), plant(t, "2.5s restart db")}), parse(t, site), apps, s)
+	if len(out.problems) == 0 || out.problems[0].kind != "needless stop" {
+		t.Errorf("got %v, want a needless stop:\n%s", out.problems, out.timeline())
+	}
+}
+
+type slowToStandBy struct{ app.Defaults }
+
+func (slowToStandBy) Start(_ *app.Context, s app.Start) error {
+	if s.Role == app.Standby {
+		time.Sleep(time.Second)
+	}
+	return nil
+}
+
 func TestAUnitWhoseActivesAllDieAtOnceIsDown(t *testing.T) {
 	killActives := unscripted(func(leader *Member) {
 		r := leader.run
