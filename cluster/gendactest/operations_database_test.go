@@ -214,6 +214,10 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 		{name: "two standbys are healthy", d: &database{synchronous: true}, site: trioOfDatabases, script: "9s clear db", actives: "a1"},
 		{name: "a primary is stopped in maintenance", d: &database{}, script: "1s maintain db for 8s\n3s crash active:db", actives: "a1 a1", alarm: "is not restarted before the maintenance ends"},
 		{name: "a primary is restored while its member restarts", d: &database{synchronous: true}, script: "1s maintain db for 5s\n2s old-data a1 by 15s\n3s leave a1 for 1s", actives: "a1 b1", alarm: "not-active"},
+		{name: "a primary writes on without its member, and is emptied", d: &database{}, script: "1s maintain db for 4s\n2s kill a1 for 10s\n11s empty-data a1", actives: "a1 b1"},
+		{name: "so it is after its standby was halted", d: &database{}, script: "1s maintain db for 4s\n2s kill a1 for 10s\n3s halt db for 1s\n11s empty-data a1", actives: "a1 b1", alarm: "db at b1 was not seen to stand by", loses: true},
+		{name: "so it is after its standby has crashed", d: &database{}, script: "1s maintain db for 20s\n2s kill a1 for 10s\n3s crash standby:db\n11s empty-data a1", actives: "a1 b1", alarm: "db at b1 was not seen to stand by", loses: true},
+		{name: "a standby that was halted in maintenance counts again", d: &database{}, script: "1s maintain db for 4s\n2s kill a1 for 10s\n3s halt db for 1s\n18s kill a1 for 20s", actives: "a1 b1"},
 		{name: "a primary is emptied in maintenance", d: &database{}, script: "1s maintain db for 5s\n3s empty-data a1", actives: "a1 b1", alarm: "is not restarted before the maintenance ends"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

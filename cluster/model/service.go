@@ -122,6 +122,9 @@ type Mark struct {
 	Position    uint64 `json:"position,omitempty"`
 	HasPosition bool   `json:"has_position,omitempty"`
 	Epoch       uint64 `json:"epoch,omitempty"` // in which the active had that position
+	// Lapsed are the followers that were not seen to stand by while the active could write in maintenance, with its member away. Position
+	// does not bound what they lack.
+	Lapsed []string `json:"lapsed,omitempty"`
 	// Sync are the members that hold every acknowledged write of the Holder. With HasSync it decides a failover, and Position does not.
 	Sync       []string `json:"sync,omitempty"`
 	HasSync    bool     `json:"has_sync,omitempty"`

@@ -142,7 +142,7 @@ func (t *turn) noteMarks() (confirmed bool) {
 	for _, name := range t.probed() {
 		m, observed := s.Marks[name], false
 		if !t.settled() {
-			m = t.mark(name)
+			m = promotion.Lapse(t.mark(name), t.unwatchedFollowers(name))
 		}
 		if a != nil {
 			if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == model.Running && r.Role == app.Active {
@@ -159,6 +159,18 @@ func (t *turn) noteMarks() (confirmed bool) {
 	s.Marks = marks
 	t.keepService(s, "remember "+cmp.Or(strings.Join(texts, "; "), "no position"), "a successor must have that")
 	return confirmed
+}
+
+// unwatchedFollowers returns the probes of the followers while the last active may write without its member; nil at other times.
+func (cs *copies) unwatchedFollowers(application string) map[string]*model.Probe {
+	if last := cs.last(); last == nil || cs.unguarded() == "" || !cs.who.gone(last.Member) {
+		return nil
+	}
+	probes := map[string]*model.Probe{}
+	for _, name := range cs.service().Followers {
+		probes[name] = cs.of.probe(cs.who.up(name), application)
+	}
+	return probes
 }
 
 // noteFollowers adds the members whose services have joined the latest active that has run.

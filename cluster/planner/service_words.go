@@ -45,6 +45,8 @@ func describeVerdict(v promotion.Verdict, r promotion.Record, c promotion.Copy) 
 		return "does not tell its position"
 	case promotion.NotFollowing:
 		return "has not followed " + r.Holder + ", which was active last"
+	case promotion.Lapsed:
+		return "was not seen to stand by while " + r.Holder + " was away in maintenance, so it may lack more than max_lag"
 	case promotion.Diverged:
 		return "is on the history " + p.History + ", which does not lead to " + v.Needs.History + " of " + r.Holder
 	case promotion.Ahead:
@@ -83,6 +85,9 @@ func describeMark(application string, m model.Mark) string {
 	}
 	if m.Database != "" {
 		text += " (database " + m.Database + ")"
+	}
+	if len(m.Lapsed) > 0 {
+		text += ", and later writes that " + strings.Join(m.Lapsed, ", ") + " may lack"
 	}
 	return text
 }

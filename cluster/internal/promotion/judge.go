@@ -31,6 +31,7 @@ const (
 	Uncompared        // the record is missing or may be old, and another copy has yet to tell its history
 	Superseded        // another copy has writes that it lacks, of which the record does not know
 	Unrecorded        // it is on a history of which the record does not know, and which the active lacks
+	Lapsed            // it may have missed any number of writes during a maintenance
 )
 
 // A Verdict says whether a copy may be promoted, or follow.
@@ -198,6 +199,8 @@ func judgeFollower(r Record, c Copy, occasion Occasion) Verdict {
 		return v
 	}
 	switch {
+	case c.Member != r.Holder && occasion == Failover && r.hasLapsed(c):
+		return Verdict{Code: Lapsed}
 	case c.Member == r.Holder, occasion == Failover && m.HasPosition:
 		return Verdict{}
 	case p.HasLag && c.Lag > r.MaxLag:
@@ -206,6 +209,16 @@ func judgeFollower(r Record, c Copy, occasion Occasion) Verdict {
 		return Verdict{Code: NoLag}
 	}
 	return Verdict{}
+}
+
+// hasLapsed says whether a copy is among Mark.Lapsed, and the Holder's copy does not show that it has caught up.
+func (r Record) hasLapsed(c Copy) bool {
+	if !slices.Contains(r.Mark.Lapsed, c.Member) {
+		return false
+	}
+	m, own := r.Mark, r.Own
+	ownIsWhole := !own.Stale && identify(m, own) == Eligible && reaches(m, own, floor(m)).Code == Eligible
+	return !ownIsWhole || !Includes(c.Probe, Applied(own))
 }
 
 // Shares says whether a member's copy has been on the history of the latest activation.

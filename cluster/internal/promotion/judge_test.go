@@ -12,6 +12,7 @@ import (
 const (
 	async  = "db=x floor=1:h1@50 peak=1:h1@60"
 	synced = async + " sync=1:b1 synced=h1@55"
+	lapsed = async + " lapsed=b1"
 	forked = "db=x floor=1:h1@50 peak=2:h2@3" // the active has just begun h2
 )
 
@@ -96,6 +97,16 @@ func TestJudge(t *testing.T) {
 		{synced, "b1", "standby restarted at=h1@54", "own", "stopped empty", promotion.Behind},
 		{synced, "b1", "standby restarted at=h1@60", "own switchover", "active at=h1@60", promotion.Eligible},
 		{async, "b1", "standby restarted at=h1@60", "own", "stale", promotion.Eligible},
+		{lapsed, "b1", "standby at=h1@70", "own", "stale", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "stopped empty", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "stopped db=y at=h1@60", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "stopped at=h1@49", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "stopped at=h1@71", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "active stale at=h1@70", promotion.Lapsed},
+		{lapsed, "b1", "standby at=h1@70", "own", "stopped at=h1@71 replayed=70", promotion.Eligible},
+		{lapsed, "b1", "standby at=h1@70", "own switchover", "active at=h1@71", promotion.Eligible},
+		{lapsed, "c1", "standby at=h1@70", "own", "stale", promotion.Eligible},
+		{async + " lapsed=a1", "a1", "standby at=h1@70", "own", "stale", promotion.Eligible},
 		{"", "a1", "stopped empty", "first withheld", "", promotion.Empty},
 		{"", "a1", "stopped at=h1@1", "first withheld", "", promotion.Eligible},
 

@@ -98,12 +98,29 @@ func withPeak(m model.Mark, a Active) model.Mark {
 
 // raise moves the position of a mark to a point that the active of an epoch has had.
 func raise(m model.Mark, epoch uint64, to app.Point) model.Mark {
+	if m.Epoch != epoch {
+		m.Lapsed = nil
+	}
 	later := to.History != m.History && to.History == m.Peak.History
 	if m.Epoch != epoch || later || (to.History == m.History && to.Position > m.Position) {
 		m.Epoch, m.History, m.Position = epoch, to.History, to.Position
 	}
 	if m.Peak.Epoch < epoch { // its member reports no peaks
 		m.Peak, m.Writer = model.Peak{}, ""
+	}
+	return m
+}
+
+// Lapse returns the mark for a time in which the last active may write, and nobody reports its position. Followers are their probes by name.
+func Lapse(m model.Mark, followers map[string]*model.Probe) model.Mark {
+	if !m.HasPosition || m.HasSync {
+		return m
+	}
+	for name, p := range followers {
+		if p.Role != app.FoundStandby && !slices.Contains(m.Lapsed, name) {
+			m.Lapsed = append(slices.Clone(m.Lapsed), name)
+			slices.Sort(m.Lapsed)
+		}
 	}
 	return m
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/internal/promotion"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 // In each case a1 is active in epoch 2.
@@ -50,6 +51,8 @@ func TestAdvance(t *testing.T) {
 		{"a floor of an earlier epoch", ran, "active floor=1:h1@99", false, ran},
 		{"a new epoch counts from zero", "floor=1:@900 peak=1:@950", "active peak=2:@9 floor=2:@5", false, "floor=2:@5 peak=2:@9 writer=a1"},
 		{"a member that tells no peak", "floor=1:h1@900 peak=1:h1@950 writer=b1", "active floor=2:@5", false, "floor=2:@5"},
+		{"a lapse outlasts its epoch's positions", ran + " lapsed=b1", "active peak=2:h2@70 floor=2:h2@65", false, "db=x floor=2:h2@65 peak=2:h2@70 writer=a1 lapsed=b1"},
+		{"a position of a later epoch ends it", ran + " floor=1:h2@50 lapsed=b1", "active peak=2:h2@70 floor=2:h2@65", false, "db=x floor=2:h2@65 peak=2:h2@70 writer=a1"},
 		{"a new history counts from zero", ran, "active peak=2:h3@9 floor=2:h3@5", false, "db=x floor=2:h3@5 peak=2:h3@9 writer=a1"},
 		{"a floor of an earlier history", "floor=2:h3@5 peak=2:h3@9", "active floor=2:h2@99", false, "floor=2:h3@5 peak=2:h3@9"},
 		{"what was confirmed stays", ran + " synced=h2@55", "active peak=2:h2@60", false, ran + " synced=h2@55"},
@@ -67,6 +70,19 @@ func TestAdvance(t *testing.T) {
 		{"it tells no position", "floor=1:@900", "stopped", true, "floor=1:@900"},
 	} {
 		wantMark(t, c.name, promotion.Advance(mark(t, c.mark), promotion.Active{Member: "a1", Epoch: 2, Probe: probe(t, c.probe), Quiesced: c.quiesced}), c.want)
+	}
+}
+
+func TestLapse(t *testing.T) {
+	followers := map[string]*model.Probe{"b1": probe(t, "stopped"), "c1": probe(t, "standby"), "d1": probe(t, "stale")}
+	for before, want := range map[string]string{
+		async:                async + " lapsed=b1 lapsed=d1",
+		async + " lapsed=c1": async + " lapsed=b1 lapsed=c1 lapsed=d1",
+		lapsed:               async + " lapsed=b1 lapsed=d1",
+		synced:               synced,
+		"db=x":               "db=x",
+	} {
+		wantMark(t, before, promotion.Lapse(mark(t, before), followers), want)
 	}
 }
 

@@ -82,6 +82,8 @@ func mark(t *testing.T, text string) (m model.Mark) {
 			m.Epoch, m.History, m.Position, m.HasPosition = f.Epoch, f.History, f.Position, true
 		case "peak":
 			m.Peak = peak(value)
+		case "lapsed":
+			m.Lapsed = append(m.Lapsed, value)
 		case "writer":
 			m.Writer = value
 		case "synced":
