@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/actor/middleware/propagator"
 	"github.com/asynkron/protoactor-go/router"
 
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -270,10 +271,10 @@ func TestASupervisorReplacesAPoolThatWaitsForAHungWorker(t *testing.T) {
 }
 
 // A lineage is a worker with one actor in each generation below it. Its youngest calls misbehave first at each message.
-func lineage(living *crew, below int, misbehave func(actor.Context)) actor.ReceiveFunc {
+func lineage(living *crew, below int, misbehave func(actor.Context), options ...actor.PropsOption) actor.ReceiveFunc {
 	return func(c actor.Context) {
 		if _, starts := c.Message().(*actor.Started); starts && below > 0 {
-			c.Spawn(actor.PropsFromFunc(lineage(living, below-1, misbehave)))
+			c.Spawn(actor.PropsFromFunc(lineage(living, below-1, misbehave, options...), options...))
 		}
 		living.Receive(c)
 		if below == 0 {
@@ -339,6 +340,37 @@ func TestNothingBelowAPoolLeavesItsStopUnfinished(t *testing.T) {
 					})
 				}
 			}
+		}
+	}
+}
+
+// Each option is in the Props of all actors below the worker.
+func TestAStopBelowAPoolIsFinishedHoweverTheActorWasSpawned(t *testing.T) {
+	spawnFunc := func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+		return actor.DefaultSpawner(system, id, props.Clone(), parent)
+	}
+	for how, option := range map[string]actor.PropsOption{
+		"a spawn function":                   actor.WithSpawnFunc(spawnFunc),
+		"a spawn middleware":                 actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc { return next }),
+		"a propagator":                       actor.WithSpawnMiddleware(propagator.New().WithItselfForwarded().SpawnMiddleware),
+		"a middleware that spawns by itself": actor.WithSpawnMiddleware(func(actor.SpawnFunc) actor.SpawnFunc { return spawnFunc }),
+	} {
+		for name, misbehave := range brokenStops() {
+			t.Run(how+", "+name, func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var w crew
+					stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, actor.WithFunc(lineage(&w, 3, misbehave, option))))
+					pool := routerIn(system)
+					actorstest.Sleep(time.Second)
+					system.Root.Send(pool, "a bad message")
+					actorstest.Sleep(5 * time.Second)
+					if next := routeesOf(t, system, pool); len(next) != 1 || w.living.Load() != 4 {
+						t.Errorf("the workers are %v, and %d actors live", next, w.living.Load())
+					}
+					stop()
+					actorstest.Sleep(5 * time.Second)
+				})
+			})
 		}
 	}
 }

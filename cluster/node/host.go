@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"reflect"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/eventstream"
@@ -29,7 +30,6 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "mailboxProducer", reflect.TypeFor[actor.MailboxProducer]()},
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
 		{props, "receiverMiddlewareChain", reflect.TypeFor[actor.ReceiverFunc]()},
-		{props, "spawnMiddleware", reflect.TypeFor[[]actor.SpawnMiddleware]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
@@ -46,11 +46,19 @@ func contextType(system *actor.ActorSystem) (found reflect.Type) {
 	return found
 }
 
-func checkHost(fields []hostField) error {
+// hostSpawner is the private variable that package hostapi wraps; nil if Proto.Actor has none.
+//
+//go:linkname hostSpawner github.com/asynkron/protoactor-go/actor.defaultSpawner
+var hostSpawner actor.SpawnFunc
+
+func checkHost(fields []hostField, spawner actor.SpawnFunc) error {
+	const unsupported = "node: this version of Proto.Actor is not supported: %s; build with github.com/asynkron/protoactor-go " + supportedHosts
+	if spawner == nil {
+		return fmt.Errorf(unsupported, "package actor has no variable defaultSpawner")
+	}
 	for _, f := range fields {
 		if have, _ := f.owner.FieldByName(f.name); have.Type != f.want {
-			return fmt.Errorf("node: this version of Proto.Actor is not supported: %v has no field %s of type %v; "+
-				"build with github.com/asynkron/protoactor-go %s", f.owner, f.name, f.want, supportedHosts)
+			return fmt.Errorf(unsupported, fmt.Sprintf("%v has no field %s of type %v", f.owner, f.name, f.want))
 		}
 	}
 	return nil

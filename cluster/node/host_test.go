@@ -18,10 +18,13 @@ func TestEveryPrivateFieldOfProtoActorIsChecked(t *testing.T) {
 	for _, f := range fields {
 		checked = append(checked, f.name)
 		for _, other := range []hostField{{f.owner, "renamed", f.want}, {f.owner, f.name, reflect.TypeFor[int]()}} {
-			if err := checkHost(append(slices.Clone(fields), other)); !strings.Contains(fmt.Sprint(err), "no field "+other.name) {
+			if err := checkHost(append(slices.Clone(fields), other), hostSpawner); !strings.Contains(fmt.Sprint(err), "no field "+other.name) {
 				t.Errorf("%v: %v", other, err)
 			}
 		}
+	}
+	if err := checkHost(fields, nil); !strings.Contains(fmt.Sprint(err), "no variable defaultSpawner") {
+		t.Errorf("without the spawner: %v", err)
 	}
 	slices.Sort(checked)
 	used := matchesIn(t, `(?:field\[.*|\.FieldByName\()"([a-z]\w*)"\)`,

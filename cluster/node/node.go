@@ -133,7 +133,7 @@ func (n *Node) hooks() assembly.Hooks {
 
 func (n *Node) assemble() error {
 	// What can be refused comes first: nothing acts before it is there.
-	if err := checkHost(hostFields(n.system)); err != nil {
+	if err := checkHost(hostFields(n.system), hostSpawner); err != nil {
 		return err
 	}
 	if n.cfg.Admin != "" {

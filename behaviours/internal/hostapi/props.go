@@ -3,6 +3,7 @@ package hostapi
 import (
 	"reflect"
 	"sync/atomic"
+	_ "unsafe" // for go:linkname
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -14,9 +15,13 @@ var (
 	mailboxOf    = field[actor.MailboxProducer]("mailboxProducer")
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 
-	receiverChainOf   = field[actor.ReceiverFunc]("receiverMiddlewareChain")
-	spawnMiddlewareOf = field[[]actor.SpawnMiddleware]("spawnMiddleware")
+	receiverChainOf = field[actor.ReceiverFunc]("receiverMiddlewareChain")
 )
+
+// hostSpawner spawns the actors whose Props have no spawn function. It is nil if Proto.Actor has no such variable, which a member checks too.
+//
+//go:linkname hostSpawner github.com/asynkron/protoactor-go/actor.defaultSpawner
+var hostSpawner actor.SpawnFunc
 
 var mailboxField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("mailbox")
 

@@ -90,15 +90,18 @@ type routerSpawn struct {
 }
 
 func init() {
-	spawn := actor.DefaultSpawner
+	if hostSpawner != nil {
+		hostSpawner = finishStops(hostSpawner)
+	}
+	spawn, spawnOther := actor.DefaultSpawner, finishStops(actor.DefaultSpawner)
 	actor.DefaultSpawner = func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		s, isHead := parent.(*routerSpawn)
 		if !isHead {
-			return spawn(system, id, props, parent)
+			return spawnOther(system, id, props, parent)
 		}
 		s.router.Proxy, _ = system.ProcessRegistry.GetLocal(s.router.ID)
 		system.ProcessRegistry = s.router.System.ProcessRegistry // the proxy keeps the copy
-		props.Configure(PrimeMailbox, stoppableHead, actor.WithSpawnMiddleware(finishStops), actor.WithOnInit(s.takeName))
+		props.Configure(PrimeMailbox, stoppableHead, actor.WithOnInit(s.takeName))
 		head, err := spawn(s.router.System, id, props, s.SpawnerContext)
 		if err != nil {
 			s.giveUp()

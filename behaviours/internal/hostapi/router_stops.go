@@ -3,29 +3,41 @@ package hostapi
 import (
 	"log/slog"
 	"runtime/debug"
+	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// finishStops is the spawn middleware of a router's head, and of the actors below it that have no other. Proto.Actor never finishes a stop
-// during which the actor panics or gets a late Restart, and a pool would wait for that actor for ever. In an application, package app has
-// the same rule for all actors, and comes first.
-func finishStops(next actor.SpawnFunc) actor.SpawnFunc {
+// finishStops wraps the function that ends every spawn, and changes only the actors below a router's head that gendac has spawned.
+// Proto.Actor never finishes a stop during which the actor panics or gets a late Restart, and a pool would wait for that actor for ever.
+// In an application, package app has the same rule for all actors, and comes first.
+//
+// A spawn middleware could not do this: to add one rebuilds the user's chain, which resets the state that the actors of one Props share.
+func finishStops(spawn actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-		// The actors of one Props share the state of its middleware. Clone and WithSpawnMiddleware rebuild the chain, which resets that state.
-		own := *props
-		if len(*spawnMiddlewareOf(props)) == 0 {
-			own.Configure(actor.WithSpawnMiddleware(finishStops))
+		if !passesOnFinisher(system, parent) {
+			return spawn(system, id, props, parent)
 		}
-		if isForOneActor := *spawnerOf(props) == nil; isForOneActor {
-			produce := *mailboxOf(props)
-			if produce == nil {
-				produce = unbounded
-			}
-			*mailboxOf(&own) = func() actor.Mailbox { return finishingMailbox{produce(), &own} }
+		own, produce := *props, *mailboxOf(props)
+		if produce == nil {
+			produce = unbounded
 		}
-		return next(system, id, &own, parent)
+		*mailboxOf(&own) = func() actor.Mailbox { return finishingMailbox{produce(), &own} }
+		return spawn(system, id, &own, parent)
 	}
+}
+
+// passesOnFinisher reports whether the children of an actor get a finisher.
+func passesOnFinisher(system *actor.ActorSystem, parent actor.SpawnerContext) bool {
+	id := parent.Self().GetId()
+	if strings.HasSuffix(id, HeadSuffix) {
+		if _, isHead := parent.Actor().(head); isHead {
+			return true
+		}
+	}
+	proc, _ := system.ProcessRegistry.GetLocal(id)
+	_, hasFinisher := MailboxOf(proc).(finishingMailbox)
+	return hasFinisher
 }
 
 // A finishingMailbox gives its messages to a finisher.
