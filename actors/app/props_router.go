@@ -40,19 +40,21 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 	return r.isTied()
 }
 
-// SlowRouters returns the routers of running applications that have been ending for 10 s. A member raises the alarm actor-slow for them;
-// programs have no use for it.
+// SlowRouters returns the routers that have been ending for 10 s. One that is in no tree of Props has no Instance. A member raises the alarm
+// actor-slow for them; programs have no use for it.
 func SlowRouters(system *actor.ActorSystem) (slow []Hang) {
 	for _, router := range process.SlowRouters(system) {
-		r, isInTree := hostfields.Pinned(router.PID).(*treeRouter)
-		if !isInTree || r.guard.tree.stopping.Load() { // the stop of a tree has alarms of its own
-			continue
+		hang := Hang{Since: router.Since, Why: "router " + router.PID.GetId() + " is slow to stop"}
+		if r, isInTree := hostfields.Pinned(router.PID).(*treeRouter); isInTree {
+			if r.guard.tree.stopping.Load() { // the stop of a tree has alarms of its own
+				continue
+			}
+			hang.Instance = r.guard.role().Instance()
 		}
-		why := "router " + router.PID.GetId() + " is slow to stop"
 		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
-			why += " after a worker's failure"
+			hang.Why += " after a worker's failure"
 		}
-		slow = append(slow, Hang{Instance: r.guard.role().Instance(), Since: router.Since, Why: why})
+		slow = append(slow, hang)
 	}
 	return slow
 }

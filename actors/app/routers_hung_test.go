@@ -325,8 +325,9 @@ func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
 		why   string
 		after func(system *actor.ActorSystem, stop func())
 	}{
-		"until it ends":        {(*actor.RootContext).Poison, "", func(*actor.ActorSystem, func()) { time.Sleep(longJob) }},
-		"until its tree stops": {(*actor.RootContext).Stop, "", func(_ *actor.ActorSystem, stop func()) { go stop() }},
+		"until it ends":          {(*actor.RootContext).Poison, "", func(*actor.ActorSystem, func()) { time.Sleep(longJob) }},
+		"after a broadcast pill": {broadcastPill, "", func(*actor.ActorSystem, func()) { time.Sleep(longJob) }},
+		"until its tree stops":   {(*actor.RootContext).Stop, "", func(_ *actor.ActorSystem, stop func()) { go stop() }},
 		"until it is abandoned": {fail, " after a worker's failure", func(system *actor.ActorSystem, _ func()) {
 			_ = supervisor.TerminateChild(context.Background(), system, system.NewLocalPID("top"), "child")
 			time.Sleep(10 * time.Second)
@@ -354,6 +355,22 @@ func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
 			stop()
 		})
 	}
+}
+
+func broadcastPill(root *actor.RootContext, pool *actor.PID) {
+	root.Send(pool, &router.BroadcastMessage{Message: &actor.PoisonPill{}})
+}
+
+func TestAGroupRouterIsNotListedAfterABroadcastPill(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinGroup(system.Root.Spawn(actor.PropsFromFunc(w.Receive))))
+		defer stop()
+		broadcastPill(system.Root, routerIn(system))
+		if actorstest.Sleep(time.Minute); len(app.SlowRouters(system)) != 0 {
+			t.Errorf("there are %v", app.SlowRouters(system))
+		}
+	})
 }
 
 func TestARouterThatWasAbandonedInTimeIsNotListed(t *testing.T) {

@@ -128,6 +128,9 @@ func (p *pool) PostUserMessage(envelope any) {
 	case !p.IsSpawned(), isStopping:
 		refuseUnrouted(p.System, p.name, envelope)
 	default:
+		if isBroadcastPill(msg) && len(p.liveWorkers()) > 0 { // the pool ends with its last worker, and a group router does not end
+			p.warnOfSlowEnd()
+		}
 		route(p.System, p.Proxy, p.name, envelope)
 	}
 }

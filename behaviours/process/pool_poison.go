@@ -3,6 +3,7 @@ package process
 import (
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -13,6 +14,19 @@ var promptPill = &actor.PoisonPill{}
 // PromptPoisonPill returns the PoisonPill that ends the top actor of an application; programs have no use for it. A router waits for its
 // queued broadcasts at any other pill, but not at this one.
 func PromptPoisonPill() *actor.PoisonPill { return promptPill }
+
+// isBroadcastPill reports whether a message is a router.BroadcastMessage with a PoisonPill.
+func isBroadcastPill(msg any) bool {
+	if _, manages := msg.(interface{ ManagementMessage() }); !manages { // the usual case needs no reflection
+		return false
+	}
+	broadcast := reflect.ValueOf(msg)
+	if broadcast.Type().String() != "*router.BroadcastMessage" || broadcast.IsNil() {
+		return false
+	}
+	_, isPill := actor.UnwrapEnvelopeMessage(broadcast.Elem().FieldByName("Message").Interface()).(*actor.PoisonPill)
+	return isPill
+}
 
 // poisonBehindBroadcasts carries out a Poison.
 func (p *pool) poisonBehindBroadcasts() {

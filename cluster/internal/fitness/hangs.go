@@ -14,7 +14,8 @@ func HangAlarms(hangs []app.Hang) []admin.Alarm {
 	return firstOfEachGroup(hangs, model.AlarmActorHung, "was abandoned")
 }
 
-// SlowAlarms names the first application of each group on one member whose stop, message or router takes long.
+// SlowAlarms names the first application of each group on one member whose stop, message or router takes long, and the first such router
+// that belongs to no group.
 func SlowAlarms(slow []app.Hang) []admin.Alarm {
 	return firstOfEachGroup(slow, model.AlarmActorSlow, "is waited for")
 }

@@ -38,7 +38,11 @@ func (o Obstacle) Alarm() admin.Alarm {
 }
 
 func groupAlarm(name, group string, since time.Time, text string) admin.Alarm {
-	return admin.Alarm{Name: name, Unit: group, Since: since, Text: group + ": " + name + ": " + strings.Join(strings.Fields(text), " ")}.Declared()
+	text = name + ": " + strings.Join(strings.Fields(text), " ")
+	if group != "" {
+		text = group + ": " + text
+	}
+	return admin.Alarm{Name: name, Unit: group, Since: since, Text: text}.Declared()
 }
 
 // callAlarms are about what the callers of a group get on one member.

@@ -30,14 +30,19 @@ func TestAnInnerPoolThatCannotRestartRaisesAnAlarm(t *testing.T) {
 	}))
 	top := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "pool", Props: pool}}})
 	playCell(t, withTill(program.Pair("till", top).On("worker")), idle, steady, func(c *cell) {
-		root, pid := system.Load().Root, system.Load().NewLocalPID("till/pool")
-		root.Send(pid, 20*time.Second)
-		c.pass(time.Second)
-		root.Send(pid, "a bad message")
-		for _, want := range []bool{true, false} {
-			c.pass(15 * time.Second)
-			alarms := fmt.Sprint(c.Running()[0].Status().Alarms)
-			c.want(strings.Contains(alarms, "actor-slow: router till/pool is slow to stop after a worker's failure") == want, "the alarms are %v", alarms)
+		root := system.Load().Root
+		outside, _ := root.SpawnNamed(top, "outside")
+		defer root.Stop(outside)
+		for _, name := range []string{"till/pool", "outside/pool"} {
+			c.pass(time.Second)
+			root.Send(system.Load().NewLocalPID(name), 20*time.Second)
+			c.pass(time.Second)
+			root.Send(system.Load().NewLocalPID(name), "a bad message")
+			for _, want := range []bool{true, false} {
+				c.pass(15 * time.Second)
+				alarms := fmt.Sprint(c.Running()[0].Status().Alarms)
+				c.want(strings.Contains(alarms, "actor-slow: router "+name+" is slow to stop after a worker's failure") == want, "the alarms are %v", alarms)
+			}
 		}
 	})
 }
