@@ -400,6 +400,32 @@ func TestThePropsBelowAPoolWorkAsTheyWereWritten(t *testing.T) {
 	})
 }
 
+// An invokerMailbox passes on the invoker that it gets.
+type invokerMailbox struct {
+	actor.Mailbox
+	got chan actor.MessageInvoker
+}
+
+func (m invokerMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.Dispatcher) {
+	m.got <- invoker
+	m.Mailbox.RegisterHandlers(invoker, dispatcher)
+}
+
+func TestAMailboxBelowAPoolGetsEverySideOfTheContext(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var w crew
+		got := make(chan actor.MessageInvoker, 1)
+		mailbox := actor.WithMailbox(func() actor.Mailbox { return invokerMailbox{actor.Unbounded()(), got} })
+		stop, _ := spawnWays()["supervised"](t, system, router.NewRandomPool(1, actor.WithFunc(lineage(&w, 1, func(actor.Context) {}, mailbox))))
+		defer stop()
+		invoker := <-got
+		_, isContext := invoker.(actor.Context)
+		if _, supervises := invoker.(actor.Supervisor); !isContext || !supervises {
+			t.Errorf("the invoker is a %T", invoker)
+		}
+	})
+}
+
 // Three actors have the same Props, whose middleware lets two of them have a child.
 func TestTheActorsBelowAPoolShareTheStateOfTheirSpawnMiddleware(t *testing.T) {
 	quota := actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc {

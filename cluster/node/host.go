@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"reflect"
 	"time"
-	_ "unsafe" // for go:linkname
+	_ "unsafe" // hostSpawner needs it
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/eventstream"

@@ -3,7 +3,7 @@ package hostapi
 import (
 	"reflect"
 	"sync/atomic"
-	_ "unsafe" // for go:linkname
+	_ "unsafe" // hostSpawner needs it
 
 	"github.com/asynkron/protoactor-go/actor"
 )

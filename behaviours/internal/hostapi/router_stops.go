@@ -54,10 +54,11 @@ func (m finishingMailbox) RegisterHandlers(invoker actor.MessageInvoker, dispatc
 	m.Mailbox.RegisterHandlers(invoker, dispatcher)
 }
 
-// An invokingContext is Proto.Actor's own context of an actor. The mailboxes of gendac need both of its sides.
+// An invokingContext is Proto.Actor's own context of an actor. A mailbox may look for any of its sides.
 type invokingContext interface {
 	actor.Context
 	actor.MessageInvoker
+	actor.Supervisor
 }
 
 // A finisher lets nothing undo an actor's stop. It adds its middleware only at the Stop, because any middleware changes what Forward sends.
