@@ -11,15 +11,28 @@ import (
 )
 
 // The unit is restarted at once by systemd, and notes each start, and each stop in order.
-const tillUnit = `[Service]
+const tillUnit = `[Unit]
+Wants=client.service
+[Service]
 ExecStart=/bin/sh -c 'echo started >>/run/acts; trap "echo stopped >>/run/acts; exit" TERM; sleep 4321 & wait'
 Restart=always
 RestartSec=0
 `
 
-// slowSystemctl gives Restart= time to act between two commands of the tether, as a busy machine does.
+// The client depends on the unit, and notes which of its processes are frozen when the client stops.
+const clientUnit = `[Unit]
+Requires=till@1.service
+After=till@1.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/true
+ExecStop=-/bin/sh -c 'pgrep --runstates T -af "^sleep 4321" >>/run/acts'
+`
+
+// slowSystemctl gives systemd time to act between two commands of the tether, as a busy machine does.
 const slowSystemctl = `#!/bin/sh
-case "$*" in *"stop --no-block"*) sleep 0.5 ;; esac
+case "$*" in *"stop --no-block"* | *"--signal=KILL"*) sleep 0.5 ;; esac
 exec /usr/bin/systemctl "$@"
 `
 
@@ -35,8 +48,11 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
   till: {<<: *slow, systemd: till@1, on_stop_failure: continue, probe: {interval: 2s}}
   broken: {<<: *slow, systemd: broken.service, restarts: 0}
   absent: {<<: *slow, systemd: absent.service, restarts: 0}
-`+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n")
+  deaf: {<<: *slow, systemd: deaf.service, restarts: 0}
+`+pairsOf("till")+"  - {name: broken, on: [a1], run: [broken]}\n  - {name: absent, on: [a1], run: [absent]}\n  - {name: deaf, on: [a1], run: [deaf]}\n")
 	r.write("units/till@.service", tillUnit)
+	r.write("units/client.service", clientUnit)
+	r.write("units/deaf.service", "[Unit]\nRefuseManualStop=yes\n[Service]\nExecStart=/bin/sleep 1234\nRestart=always\n")
 	r.write("units/broken.service", "[Service]\nType=notify\nExecStart=/bin/false\n")
 	r.installUnits()
 	r.write("systemctl", slowSystemctl)
@@ -55,6 +71,7 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	r.start("a1", "b1", "w1")
 	r.complains("broken.service is failed (exit-code): see journalctl")
 	r.complains("absent.service cannot be started: its load state is not-found")
+	r.complains("deaf.service is not started: with RefuseManualStop=yes and Restart=always")
 	onlyOn("a1", "b1")
 
 	t.Log("a unit that was started by hand on the standby is stopped")
@@ -82,7 +99,8 @@ func TestAUnitOfARealSystemdFollowsTheLease(t *testing.T) {
 	acts := r.sh("a1", "cat /run/acts")
 	r.sh("a1", "all=\"$(cat /run/member) $(pgrep -P $(cat /run/member))\"; kill -STOP $all || true; kill -KILL $all || true")
 	r.sees("a1", look, stopped)
+	r.sees("a1", "systemctl is-active client", "^inactive$")
 	if now := r.sh("a1", "cat /run/acts"); now != acts {
-		t.Errorf("the unit has acted without a lease: %q", strings.TrimPrefix(now, acts))
+		t.Errorf("the unit has started without a lease, or its client has found it frozen: %q", strings.TrimPrefix(now, acts))
 	}
 }

@@ -29,6 +29,7 @@ type status map[string]string
 
 const properties = "Id,LoadState,ActiveState,SubState,Result,NRestarts,Job,UnitFileState,ControlGroup,Type,TriggeredBy,ExecStop,ExecStopPost," +
 	"ConsistsOf,BoundBy,RequiredBy,RequisiteOf,PropagatesStopTo,Requires,Wants,BindsTo,Upholds,StopWhenUnneeded,TimeoutStopUSec," +
+	"RefuseManualStop,Restart," +
 	"InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,ExecMainExitTimestampMonotonic,ExecMainCode,ExecMainStatus"
 
 func (u unit) show() (status, error) {
@@ -84,10 +85,13 @@ func (s status) hasProcesses() bool { return s["ControlGroup"] != "" }
 
 // unusable says why the unit cannot be started; empty if it can.
 func (s status) unusable() string {
-	if s["LoadState"] == "loaded" {
-		return ""
+	switch restart := s["Restart"]; {
+	case s["LoadState"] != "loaded":
+		return fmt.Sprintf("%s cannot be started: its load state is %s", s["Id"], s["LoadState"])
+	case s["RefuseManualStop"] == "yes" && restart != "" && restart != "no":
+		return fmt.Sprintf("%s is not started: with RefuseManualStop=yes and Restart=%s, it would run on without a lease", s["Id"], restart)
 	}
-	return fmt.Sprintf("%s cannot be started: its load state is %s", s["Id"], s["LoadState"])
+	return ""
 }
 
 func (s status) String() string {

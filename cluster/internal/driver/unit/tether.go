@@ -41,14 +41,15 @@ func (u unit) tie(ctx context.Context, f family) (*os.File, error) {
 		"--property=DefaultDependencies=no", "--property=IgnoreOnIsolate=yes", // a shutdown stops the unit in order
 	}
 	parts, _ := f.split()
-	for _, name := range parts.names() {
+	for _, name := range f.names() {
 		args = append(args, "--property=After="+escape(name))
 	}
 	atEnd := func(verb string, units ...string) {
 		args = append(args, fmt.Sprintf("--property=ExecStopPost=-%s --quiet %s -- %s", program, verb, escape(strings.Join(units, " "))))
 	}
-	// The parts are frozen until they have stop jobs, which keep Restart= from undoing the kill. By After=, those jobs wait for the tether's
-	// own, so the kill meets no ExecStop= that they have begun. The last kill spares ExecStop=, which a dependent unit may be running by then.
+	// The parts are frozen until they have stop jobs, which keep Restart= from undoing the kill. By After=, the whole family's jobs wait for
+	// the tether's own, so no ExecStop= meets a frozen process, or the kill. The last kill spares ExecStop=, which a dependent unit may be
+	// running since the crash of a part.
 	atEnd("kill --signal=STOP", parts.names()...)
 	atEnd("stop --no-block", append([]string{string(u.tether())}, parts.names()...)...)
 	atEnd("kill --signal=KILL", parts.names()...)
