@@ -95,6 +95,25 @@ func (l *lateStore) Commit(ctx context.Context, owner entity.Owner, c entity.Cha
 	return 0, context.DeadlineExceeded
 }
 
+// The store goes back while b handles a message, and gives that message's Ref to a new one.
+func TestAMessageThatTheStoreHasLostErasesNoOther(t *testing.T) {
+	verbs := play{
+		"send": does(func(p *puppet) { p.Send(at("b"), text("slow "+p.arg)) }),
+		"slow": sleeps(time.Second),
+	}
+	onMemory(t, verbs, func(_ *testing.T, s stage, db *storetest.Memory) {
+		s.says("a", "", "read", "")
+		restore := db.Backup()
+		s.says("a", "", "send x", "x")
+		actorstest.Sleep(time.Second / 2)
+		s.saw("b:slow x", 1)
+		restore()
+		s.says("c", "", "send y", "y")
+		actorstest.Sleep(time.Minute)
+		s.says("b", "", "read", "y")
+	})
+}
+
 func TestAGroupRecoversFromARestoreAndSaysSo(t *testing.T) {
 	for name, story := range map[string]func(s stage, restore func()){
 		"of an earlier epoch": func(s stage, restore func()) {

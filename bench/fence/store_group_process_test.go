@@ -34,6 +34,7 @@ func TestPostgresUnderManyCallers(t *testing.T) {
 	})
 	for name, schema := range map[string]func(*testing.T, string) *sql.DB{"of today": newSchema, "of release 0.4": newFormerSchema} {
 		t.Run("each turn has its own outcome, in a schema "+name, func(t *testing.T) { ownOutcomes(t, schema(t, source)) })
+		t.Run("a lost message is not taken for a new one, in a schema "+name, func(t *testing.T) { reusedReferences(t, schema(t, source)) })
 		t.Run("a locked row holds up no other, in a schema "+name, func(t *testing.T) { lockedRow(t, schema(t, source)) })
 	}
 	t.Run("four connections of any pool", func(t *testing.T) { fewConnections(t, source) })
@@ -110,6 +111,46 @@ func ownOutcomes(t *testing.T, db *sql.DB) {
 	}
 }
 
+// reusedReferences takes the messages and the sequence back while their receivers handle them. Every other one is then sent anew.
+func reusedReferences(t *testing.T, db *sql.DB) {
+	const keys = 100
+	store := openedBy(t, db, firstOwner)
+	inbox := func(i int) []entity.Message {
+		page, err := store.Inbox(t.Context(), entity.InboxQuery{To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Until: time.Now(), Limit: 9})
+		wantError(t, err, nil, "")
+		return page
+	}
+	due := time.UnixMicro(1 << 50)
+	send := func(bodies ...string) {
+		execute(t, db, "DELETE FROM gendac_entity_message", "ALTER SEQUENCE gendac_entity_number RESTART")
+		for i := range keys {
+			m := entity.Message{From: annWallet, To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Body: []byte(bodies[i%len(bodies)])}
+			if i%4 > 1 {
+				m.Name, m.Due = "repeated", due
+			}
+			_, err := store.Commit(t.Context(), firstOwner, entity.Change{Key: "ann", Put: []entity.Message{m}})
+			wantError(t, err, nil, "")
+		}
+	}
+	send("first")
+	read := make([]entity.Message, keys)
+	for i := range read {
+		read[i] = inbox(i)[0]
+	}
+	send("first", "other")
+	atOnce(keys, func(i int) {
+		done := entity.Handled{Message: read[i]}
+		if read[i].Name != "" {
+			done.Again = time.Now().Add(time.Hour).Truncate(time.Second)
+		}
+		_, err := store.Commit(t.Context(), firstOwner, entity.Change{Key: read[i].To.Key, Done: []entity.Handled{done}})
+		wantError(t, err, []error{nil, entity.ErrConflict}[i%2], "")
+		if left := inbox(i); len(left) != i%2 || (len(left) > 0 && left[0].Ref != read[i].Ref) {
+			t.Errorf("after %+v, the inbox has %+v", read[i], left)
+		}
+	})
+}
+
 // lockedRow locks more rows than the store has connections.
 func lockedRow(t *testing.T, db *sql.DB) {
 	store := openedBy(t, db, firstOwner)
@@ -171,7 +212,7 @@ func burst(t *testing.T, db *sql.DB) {
 		send := entity.Change{Key: "ann"}
 		for i := range count {
 			to := []entity.Address{annWallet, {Group: "wallets", Key: strconv.Itoa(i)}}[i%2]
-			send.Put = append(send.Put, entity.Message{From: annWallet, To: to}, entity.Message{From: annWallet, To: annWallet, Name: strconv.Itoa(i), Due: time.Now().Add(time.Hour)})
+			send.Put = append(send.Put, entity.Message{From: annWallet, To: to, Body: []byte("x")}, entity.Message{From: annWallet, To: annWallet, Name: strconv.Itoa(i), Due: time.Now().Add(time.Hour)})
 		}
 		_, err := store.Commit(t.Context(), firstOwner, send)
 		wantError(t, err, nil, "")

@@ -6,6 +6,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -37,6 +38,9 @@ func (t *turn) size() int {
 	for _, m := range c.Put {
 		size += len(m.Body)
 	}
+	for _, done := range c.Done {
+		size += len(done.Message.Body)
+	}
 	return size
 }
 
@@ -59,14 +63,15 @@ type turnRow struct {
 const impatiently = `CASE WHEN $4::boolean THEN set_config('lock_timeout', '100ms', true) <> '' ELSE true END`
 
 const (
-	commitTurns = `SELECT gendac_entity_commit_v2($1::text::json, $2, nullif($3::text, 'null')::json) WHERE ` + durably + ` AND ` + impatiently
+	commitTurns = `SELECT gendac_entity_commit_v2($1::text::json, $2, nullif($3::text, 'null')::json) WHERE ` + durably + ` AND ` + impatiently +
+		` AND ` + sameMessages
 
 	// commitFormerTurns is for the schema of release 0.4. Any condition that does not hold raises an error.
 	commitFormerTurns = `SELECT string_agg(gendac_entity_commit_v1(unit, epoch, "group", decode(key, 'base64'), version, write,
 			substr($2::bytea, at, state), substr($2::bytea, at + state, machine), coalesce(steps, '[]'))::text, ',')
 		FROM json_to_recordset($1::text::json)
 			AS given (unit text, epoch bigint, "group" text, key text, version bigint, write boolean, at int, state int, machine int, steps jsonb)
-		WHERE $3::text = 'null' AND (SELECT ` + durably + ` AND ` + impatiently + `)`
+		WHERE $3::text = 'null' AND (SELECT ` + durably + ` AND ` + impatiently + ` AND ` + sameFormerMessages + `)`
 )
 
 // commitAll stores turns in one transaction. All statements take the locks of units, records and named messages in one order, so that
@@ -84,11 +89,16 @@ func (s *Store) commitAll(ctx context.Context, conn *sql.Conn, turns []*turn) er
 	stepsText, _ := json.Marshal(steps)
 	isPatient, end := s.locks.admit(turns)
 	defer end()
-	var versions string
-	if err := conn.QueryRowContext(ctx, statement, string(rowsText), records, string(stepsText), !isPatient).Scan(&versions); err != nil {
+	handled, bodies := handledBy(turns)
+	var versions sql.Null[string]
+	err := conn.QueryRowContext(ctx, statement, string(rowsText), records, string(stepsText), !isPatient, handled, bodies).Scan(&versions)
+	switch {
+	case err != nil && !errors.Is(err, sql.ErrNoRows):
 		return err
+	case !versions.Valid:
+		return otherMessageError{}
 	}
-	return noteVersions(turns, strings.Split(versions, ","))
+	return noteVersions(turns, strings.Split(versions.V, ","))
 }
 
 func rowsOfTurns(turns []*turn) (rows []turnRow, records []byte) {

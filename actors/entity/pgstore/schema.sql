@@ -5,7 +5,7 @@ DO $schema$ DECLARE
 BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('gendac_entity'), 0); -- members start at the same time
 
--- Versions of records and references of messages. None is used twice.
+-- Versions of records and references of messages. None is used twice, unless a failover or a restore takes the sequence back.
 CREATE SEQUENCE IF NOT EXISTS gendac_entity_number;
 
 CREATE TABLE IF NOT EXISTS gendac_entity_store (

@@ -127,7 +127,10 @@ type Message struct {
 	Ref      string // the store's own reference; a replacement has another
 }
 
-// Handled is a message that has taken effect, as Inbox has returned it.
+// Handled is a message that has taken effect, as Inbox has returned it. One that an operator drops has no Body.
+//
+// If a failover or a restore can make a store give out a Ref again, its Commit must also compare a Body that is not empty. Otherwise the
+// receiver of a lost message erases a new one.
 type Handled struct {
 	Message Message
 	Again   time.Time // zero: the message is erased; otherwise it stays, under its name, and this is its new Due

@@ -70,7 +70,8 @@ func (t *tables) check(of storage.Address, c storage.Change) error {
 		}
 	}
 	for _, done := range c.Done {
-		if _, has := slices.BinarySearchFunc(t.inboxes[done.Message.To], done.Message, inboxOrder); !has {
+		m, inbox := done.Message, t.inboxes[done.Message.To]
+		if i, has := slices.BinarySearchFunc(inbox, m, inboxOrder); !has || (len(m.Body) > 0 && !bytes.Equal(m.Body, inbox[i].Body)) {
 			return fmt.Errorf("%w: the message has changed", storage.ErrConflict)
 		}
 	}
