@@ -140,6 +140,7 @@ func reusedReferences(t *testing.T, db *sql.DB) {
 	send("first", "other")
 	atOnce(keys, func(i int) {
 		done := entity.Handled{Message: read[i]}
+		done.Message.Body = []byte("as a wrapper of the store has decrypted it")
 		if read[i].Name != "" {
 			done.Again = time.Now().Add(time.Hour).Truncate(time.Second)
 		}

@@ -39,7 +39,7 @@ func (t *turn) size() int {
 		size += len(m.Body)
 	}
 	for _, done := range c.Done {
-		size += len(done.Message.Body)
+		size += len(done.Message.Proof)
 	}
 	return size
 }

@@ -3,17 +3,18 @@ package pgstore
 import "encoding/json"
 
 // A failover or a restore can take the schema's sequence back. A new message may then get the reference of a lost one, which its receiver
-// is still handling. So a commit compares the bodies of the messages that it is done with. The statement does that, and not a function of
-// the schema, so that older schemas need no change.
+// is still handling. So a commit compares the Proof of each handled message with the stored body. The statement does that, and not a
+// function of the schema, so that older schemas need no change.
 
 const (
 	// sameMessages holds if the reads in $5 find the bodies in $6.
-	sameMessages = `($5::text = 'null' OR $6::bytea = (SELECT string_agg(o_body, ''::bytea ORDER BY o_read) FROM gendac_entity_read_v1($5::text::json)))`
+	sameMessages = `($5::text = 'null' OR ` + onPrimary + ` AND $6::bytea = (SELECT string_agg(o_body, ''::bytea ORDER BY o_read)
+		FROM gendac_entity_read_v1($5::text::json)))`
 
 	// sameFormerMessages is sameMessages for the schema of release 0.4.
-	sameFormerMessages = `($5::text = 'null' OR $6::bytea = (SELECT string_agg(m.body, ''::bytea ORDER BY r.n)
-		FROM json_to_recordset($5::text::json) AS r (n int, "group" text, key text, due bigint, ref bigint)
-		JOIN gendac_entity_message m ON m.grp = r."group" AND m.key = decode(r.key, 'base64') AND m.due = r.due AND m.ref = r.ref + 1))`
+	sameFormerMessages = `($5::text = 'null' OR ` + onPrimary + ` AND $6::bytea = (SELECT string_agg(m.body, ''::bytea ORDER BY r.n)
+		FROM json_to_recordset($5::text::json) AS r (n int, "group" text, key text, due bigint, ref bigint), LATERAL (SELECT body
+			FROM gendac_entity_message WHERE grp = r."group" AND key = decode(r.key, 'base64') AND due = r.due AND ref = r.ref + 1 LIMIT 1) m))`
 )
 
 // handledBy returns the arguments of sameMessages. Each read begins just before its message.
@@ -22,13 +23,13 @@ func handledBy(turns []*turn) (readsText string, bodies []byte) {
 	for _, t := range turns {
 		for _, done := range t.change.Done {
 			m, due := done.Message, microsOf(done.Message.Due)
-			if len(m.Body) == 0 {
+			if m.Proof == "" {
 				continue
 			}
 			reads = append(reads, read{
 				Number: len(reads), Of: "inbox", Group: m.To.Group, Key: bytesOf(m.To.Key), Until: due, Due: due, Ref: numberOf(m.Ref) - 1, Limit: 1,
 			})
-			bodies = append(bodies, m.Body...)
+			bodies = append(bodies, m.Proof...)
 		}
 	}
 	text, _ := json.Marshal(reads) // texts, bytes and numbers cannot fail

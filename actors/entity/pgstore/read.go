@@ -82,7 +82,7 @@ func (s *Store) Inbox(ctx context.Context, q storage.InboxQuery) (page []storage
 	for _, m := range rows {
 		page = append(page, storage.Message{
 			From: storage.Address{Group: m.fromGroup, Key: m.fromKey}, To: q.To, Name: string(m.name),
-			Due: timeOf(m.due), Body: m.body, Ref: strconv.FormatInt(m.ref, 10),
+			Due: timeOf(m.due), Body: m.body, Ref: strconv.FormatInt(m.ref, 10), Proof: string(m.body),
 		})
 	}
 	return page, err

@@ -106,7 +106,7 @@ type Change struct {
 	Write  bool
 
 	Replies []Reply   // condition: no reply is remembered under any of these ids
-	Done    []Handled // condition: each of these messages is still stored, with the same Ref and Due
+	Done    []Handled // condition: each of these messages is still stored, with the same Ref and Due, and Proof if it has one
 	Cancel  []Message // named messages to erase, given by From, To and Name; a missing one is no error
 	Put     []Message // new messages, without Ref; a named one replaces the stored one with the same From, To and Name
 }
@@ -125,12 +125,13 @@ type Message struct {
 	Due      time.Time // zero: at once, and in order
 	Body     []byte
 	Ref      string // the store's own reference; a replacement has another
+
+	// Proof is for a store that can give out a Ref again after a failover or a restore. Its Inbox sets Proof to something that tells the
+	// two messages apart, so that the receiver of a lost message cannot erase a new one. It is empty if an operator drops the message.
+	Proof string
 }
 
-// Handled is a message that has taken effect, as Inbox has returned it. One that an operator drops has no Body.
-//
-// If a failover or a restore can make a store give out a Ref again, its Commit must also compare a Body that is not empty. Otherwise the
-// receiver of a lost message erases a new one.
+// Handled is a message that has taken effect, as Inbox has returned it.
 type Handled struct {
 	Message Message
 	Again   time.Time // zero: the message is erased; otherwise it stays, under its name, and this is its new Due

@@ -71,7 +71,7 @@ func (t *tables) check(of storage.Address, c storage.Change) error {
 	}
 	for _, done := range c.Done {
 		m, inbox := done.Message, t.inboxes[done.Message.To]
-		if i, has := slices.BinarySearchFunc(inbox, m, inboxOrder); !has || (len(m.Body) > 0 && !bytes.Equal(m.Body, inbox[i].Body)) {
+		if i, has := slices.BinarySearchFunc(inbox, m, inboxOrder); !has || (m.Proof != "" && m.Proof != string(inbox[i].Body)) {
 			return fmt.Errorf("%w: the message has changed", storage.ErrConflict)
 		}
 	}
@@ -131,7 +131,7 @@ func (t *tables) erase(to storage.Address, matches func(storage.Message) bool) {
 
 func (t *tables) put(m storage.Message) {
 	t.numbers++
-	m.Ref, m.Body = fmt.Sprintf("%020d", t.numbers), bytes.Clone(m.Body)
+	m.Ref, m.Proof, m.Body = fmt.Sprintf("%020d", t.numbers), "", bytes.Clone(m.Body)
 	i, _ := slices.BinarySearchFunc(t.inboxes[m.To], m, inboxOrder)
 	t.inboxes[m.To] = slices.Insert(t.inboxes[m.To], i, m)
 }
@@ -146,6 +146,7 @@ func (t *tables) inbox(q storage.InboxQuery) (page []storage.Message) {
 			break
 		}
 		if q.After == nil || inboxOrder(*q.After, m) < 0 {
+			m.Proof = string(m.Body)
 			page = append(page, m)
 		}
 	}
