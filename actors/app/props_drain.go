@@ -17,14 +17,23 @@ type flushMark chan struct{}
 // IgnoreDeadLetterLogging keeps protoactor quiet if the actor has just ended.
 func (flushMark) IgnoreDeadLetterLogging() {}
 
+// quickLooks is how often Flush looks at a tree as soon as a message has ended. A tree that stays busy is then looked at every millisecond.
+const quickLooks = 8
+
 // Flush implements departure.Tree.
 func (g *mailGuard) Flush(ctx context.Context) {
 	for _, a := range g.fronts() {
 		a.flush(ctx)
 	}
 	g.flushed.Store(g.tree.backlog())
-	for !g.tree.isAtRest(ctx) && ctx.Err() == nil {
-		time.Sleep(time.Millisecond)
+	for looks, stirred := 1, g.tree.stirred; !g.tree.isAtRest(ctx) && ctx.Err() == nil; looks++ {
+		if looks == quickLooks {
+			stirred = nil
+		}
+		select {
+		case <-stirred:
+		case <-time.After(time.Millisecond):
+		}
 	}
 	g.isCutShort.Store(g.failure() != nil || g.isCutOff())
 }
@@ -42,7 +51,7 @@ func (t *tree) isAtRest(ctx context.Context) bool {
 	for range actors {
 		select {
 		case n := <-backlogs:
-			waiting += n
+			waiting += max(n, 0) // a mailbox counts a message after it has queued it
 		case <-ctx.Done():
 			return false
 		}

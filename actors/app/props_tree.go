@@ -23,6 +23,8 @@ type tree struct {
 	halted    atomic.Bool // every actor has been told to stop; set with mu held
 	abandoned atomic.Bool // nobody waits for the actors any more
 	isQuiet   atomic.Bool // no actor has finished a message since isAtRest began
+	// stirred is signalled when isQuiet becomes false.
+	stirred chan struct{}
 	// isLastRound is true during a round of a backlog, until a handler sends something to an actor of the tree.
 	isLastRound atomic.Bool
 
@@ -33,7 +35,10 @@ type tree struct {
 }
 
 func newTree(system *actor.ActorSystem) *tree {
-	return &tree{system: system, gate: process.GateOf(system), empty: make(chan struct{}), actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{}}
+	return &tree{
+		system: system, gate: process.GateOf(system), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
+		actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{},
+	}
 }
 
 // add enters an actor that is about to start.
@@ -132,5 +137,9 @@ func (t *tree) remove(a *treeActor) {
 func (t *tree) stir() {
 	if t.isQuiet.Load() {
 		t.isQuiet.Store(false)
+		select {
+		case t.stirred <- struct{}{}:
+		default:
+		}
 	}
 }
