@@ -106,7 +106,8 @@ func Load(every time.Duration, call func(ctx context.Context, m *Member)) Option
 // Writes checks that no acknowledged write is lost. It calls write with a new key five times a second; write must return nil only if
 // the application has acknowledged the key. Writes may fail during the faults. After the recovery, read must find every acknowledged key,
 // and a further write must succeed within the Patience, unless the application has completed, the test has left its store of entities
-// unavailable, or the writes end in a run without faults too, as when a shop sells out. Each Writes of a test is checked.
+// unavailable, or the writes are refused in a run without faults too, as when a shop sells out. A timeout is no refusal. Each Writes of a
+// test is checked.
 func Writes(write func(ctx context.Context, m *Member, key string) error, read func(ctx context.Context, m *Member, key string) (bool, error)) Option {
 	return func(c *settings) { c.writes = append(c.writes, &writes{write, read}) }
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -133,7 +135,8 @@ func (r *run) demandWrite(w *writes, wellSince time.Duration) {
 		ctx, cancel := context.WithTimeout(context.Background(), callTime)
 		err := r.write(ctx, members[turn%len(members)], w)
 		kind := "no service"
-		if isAnswered := ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded); hasWorked && isAnswered {
+		isUnanswered := ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, actor.ErrTimeout)
+		if hasWorked && !isUnanswered {
 			kind = writesEnded
 		}
 		cancel()

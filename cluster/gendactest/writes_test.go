@@ -1,6 +1,7 @@
 package gendactest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"regexp"
@@ -8,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -90,12 +93,14 @@ func TestAShopMaySellOut(t *testing.T) {
 		stock     int64
 		closesFor time.Duration
 		isMute    bool
+		err       error
 		fails     bool
 	}{
 		"before the fault":           {stock: 2},
 		"after the time without one": {stock: 50},
 		"it is dead, with stock":     {stock: 1000, closesFor: time.Hour, fails: true},
 		"it stops answering":         {stock: 2, isMute: true, fails: true},
+		"its futures time out":       {stock: 2, err: actor.ErrTimeout, fails: true},
 		"it has never had any":       {fails: true},
 	} {
 		var sold atomic.Int64
@@ -107,7 +112,7 @@ func TestAShopMaySellOut(t *testing.T) {
 					if c.isMute {
 						<-ctx.Done()
 					}
-					return errors.New("sold out")
+					return cmp.Or(c.err, errors.New("sold out"))
 				}
 				return sell(ctx, m, key)
 			}
