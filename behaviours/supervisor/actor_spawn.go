@@ -2,7 +2,6 @@ package supervisor
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -154,7 +153,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		return halt{&StartError{ID: w.rec.id, Reason: fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)}}, true
+		return halt{&StartError{ID: w.rec.id, Reason: hostapi.NameHeldError{Name: name}}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {

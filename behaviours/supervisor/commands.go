@@ -170,6 +170,11 @@ func (h *shell) identify(ctx actor.Context, cmd *terminatePID) {
 	if pid != nil && pid.GetAddress() == ctx.Self().GetAddress() {
 		cmd.known = pid.GetId()
 		_, cmd.alive = ctx.ActorSystem().ProcessRegistry.Get(pid)
+		for gen, w := range h.nameWaits {
+			if cmd.known == ctx.Self().GetId()+"/"+w.name {
+				cmd.gen = gen
+			}
+		}
 	}
 }
 

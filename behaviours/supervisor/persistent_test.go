@@ -1,6 +1,7 @@
 package supervisor_test
 
 import (
+	"context"
 	"fmt"
 	"runtime"
 	"slices"
@@ -200,6 +201,85 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 			}
 			if _, runs := system.ProcessRegistry.GetLocal("top"); runs == c.givesUp || !slices.Equal(started, want) {
 				t.Errorf("%s: started as %q, want %q; the supervisor runs: %v", name, started, want, runs)
+			}
+		})
+	}
+}
+
+// sleepyBook counts its starts, and sleeps for each duration that it gets.
+func sleepyBook(starts *atomic.Int64) *actor.Props {
+	return actor.PropsFromProducer(func() actor.Actor {
+		return journaled{func(ctx actor.Context) {
+			switch msg := ctx.Message().(type) {
+			case *actor.Started:
+				starts.Add(1)
+			case time.Duration:
+				time.Sleep(msg)
+			}
+		}}
+	})
+}
+
+// fragileAbove spawns a child, and panics at any text.
+func fragileAbove(child *actor.Props) *actor.Props {
+	return actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			_, _ = ctx.SpawnNamed(child, "book")
+		case string:
+			panic("a bad request")
+		}
+	})
+}
+
+func TestTerminatePIDCallsOffTheWaitForAName(t *testing.T) {
+	for _, busy := range []time.Duration{12 * time.Second, 5 * time.Minute} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var starts atomic.Int64
+			template := supervisor.Child{ID: "x", Props: fragileAbove(sleepyBook(&starts))}
+			top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
+			defer system.Root.Stop(top)
+			pids, err := supervisor.StartMany(t.Context(), system, top, 1, 2)
+			if err != nil {
+				t.Fatal(err)
+			}
+			system.Root.Send(system.NewLocalPID(pids[0].GetId()+"/book"), busy)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Send(pids[0], "panic")
+			actorstest.Sleep(8 * time.Second)
+			if err := supervisor.TerminatePID(t.Context(), system, top, pids[0]); err != nil {
+				t.Errorf("busy for %v: %v", busy, err)
+			}
+			actorstest.Sleep(10 * time.Minute)
+			if n, err := supervisor.CountChildren(t.Context(), system, top); err != nil || n.Active != 1 || starts.Load() != 2 {
+				t.Errorf("busy for %v: %+v after %d starts, %v", busy, n, starts.Load(), err)
+			}
+		})
+	}
+}
+
+func TestAPlainParentRestartsASupervisorThatGivesUpOnAName(t *testing.T) {
+	for name, upset := range map[string]func(*testing.T, *actor.ActorSystem, *actor.PID){
+		"its predecessor has abandoned the holder": func(_ *testing.T, system *actor.ActorSystem, top *actor.PID) { system.Root.Send(top, "panic") },
+		"it has itself": func(t *testing.T, system *actor.ActorSystem, _ *actor.PID) {
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			_ = supervisor.TerminateChild(ctx, system, system.NewLocalPID("top/book"), "x")
+			_, _ = supervisor.RestartChild(ctx, system, system.NewLocalPID("top/book"), "x")
+		},
+	} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var starts atomic.Int64
+			inner := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "x", Props: sleepyBook(&starts)}}})
+			top, _ := system.Root.SpawnNamed(fragileAbove(inner), "top")
+			defer system.Root.Stop(top)
+			actorstest.Sleep(time.Second)
+			system.Root.Send(system.NewLocalPID("top/book/x"), 2*time.Minute)
+			actorstest.Sleep(time.Millisecond)
+			upset(t, system, top)
+			actorstest.Sleep(3 * time.Minute)
+			if _, runs := system.ProcessRegistry.GetLocal("top/book/x"); !runs || starts.Load() != 2 {
+				t.Errorf("%s: %d starts, and it runs: %v", name, starts.Load(), runs)
 			}
 		})
 	}
