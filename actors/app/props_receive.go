@@ -61,13 +61,12 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		if a.isTop {
 			g.fail(a.pid.GetId(), errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
 		}
-		a.failTreeIfAsked(c.Actor())
 	case *actor.Stopping:
-		a.failTreeIfAsked(c.Actor())
 		a.stoppingAt.Store(new(time.Now()))
 		a.leaveVacancy()
 		defer a.childless.Store(true)
 	case *actor.Stopped:
+		a.noteGivingUp(process.ExitReason(c.Actor()))
 		a.leaveVacancy()
 		a.countDropped(a.backlog())
 		a.ended.Store(true)
@@ -81,14 +80,6 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		}
 	}
 	a.deliver(next, c, envelope, nil)
-}
-
-// failTreeIfAsked fails the tree for a supervisor that has given up on the name of a persistent actor. A restart of only that supervisor
-// would wait again and again, without an alarm.
-func (a *treeActor) failTreeIfAsked(ending actor.Actor) {
-	if reason := process.ExitReason(ending); !a.isTop && errors.As(reason, new(interface{ FailsTree() })) {
-		a.guard.fail(a.pid.GetId(), reason)
-	}
 }
 
 // receiveAutomatic takes a message that protoactor answers or unpacks by itself. A Touch and the end of PubSub's batch carry no work, and

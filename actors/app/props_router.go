@@ -40,9 +40,10 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 	return r.isTied()
 }
 
-// SlowRouters returns the routers that have been ending for 10 s. One that is in no tree of Props has no Instance. A member raises the alarm
-// actor-slow for them; programs have no use for it.
-func SlowRouters(system *actor.ActorSystem) (slow []Hang) {
+// SlowActors returns the routers that have been ending for 10 s, and the persistent actors that a supervisor has given up on. A router that
+// is in no tree of Props has no Instance. A member raises the alarm actor-slow for them; programs have no use for it.
+func SlowActors(system *actor.ActorSystem) []Hang {
+	slow := givenUpIn(system)
 	for _, router := range process.SlowRouters(system) {
 		hang := Hang{Since: router.Since, Why: "router " + router.PID.GetId() + " is slow to stop"}
 		if r, isInTree := hostfields.Pinned(router.PID).(*treeRouter); isInTree {

@@ -33,9 +33,9 @@ func Hangs(system *actor.ActorSystem) []app.Hang { return listed(&hung, system, 
 var slow sync.Map
 
 // Slow returns the applications of an actor system that have been in their stop, or in one unchecked message, for 12 s, and are still
-// waited for. It includes app.SlowRouters. The oldest comes first.
+// waited for. It includes app.SlowActors. The oldest comes first.
 func Slow(system *actor.ActorSystem) []app.Hang {
-	return listed(&slow, system, app.SlowRouters(system))
+	return listed(&slow, system, app.SlowActors(system))
 }
 
 // listed adds an actor system's part of hung or slow to hangs, and sorts them.

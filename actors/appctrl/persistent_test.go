@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
@@ -18,26 +19,40 @@ type journaled struct{ *workers }
 func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
-func TestASupervisorThatGivesUpOnANameFailsItsTree(t *testing.T) {
-	for id, above := range map[string]func(*actor.Props) *actor.Props{
-		"tree":     func(inner *actor.Props) *actor.Props { return inner },
-		"tree/0":   func(inner *actor.Props) *actor.Props { return supervised(inner) },
-		"tree/0/0": func(inner *actor.Props) *actor.Props { return supervised(plainParent(inner)) },
+func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
+	for id, c := range map[string]struct {
+		above     func(*actor.Props) *actor.Props
+		staysDown bool
+	}{
+		"tree/0":   {above: func(inner *actor.Props) *actor.Props { return supervised(inner) }},
+		"tree/0/0": {above: func(inner *actor.Props) *actor.Props { return supervised(plainParent(inner)) }, staysDown: true},
 	} {
 		var w workers
-		onTree(t, above(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} }))), func(t *testing.T, s *stage) {
+		onTree(t, c.above(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} }))), func(t *testing.T, s *stage) {
+			wantAlarm := func(when string, want bool) {
+				slow := appctrl.Slow(s.system)
+				if stands := len(slow) == 1 && slow[0].Instance == "pair/switch" && strings.Contains(slow[0].Why, id+"/0 is down"); stands != want || len(slow) > 1 {
+					t.Errorf("%s, %s: %v", id, when, slow)
+				}
+			}
 			s.tell(s.active(2))
-			s.system.Root.Send(s.system.NewLocalPID(id+"/0"), 5*time.Minute)
+			s.system.Root.Send(s.system.NewLocalPID(id+"/0"), 3*time.Minute)
 			time.Sleep(time.Millisecond)
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			defer cancel()
 			_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID(id), "0")
 			_, _ = supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID(id), "0")
 			time.Sleep(2 * time.Minute)
-			if reports := s.reported(); !strings.Contains(reports, "needs the name "+id+"/0") {
-				t.Errorf("%s: %d starts:\n%s", id, w.started.Load(), reports)
+			wantAlarm("during the hang", true)
+			time.Sleep(2 * time.Minute)
+			wantAlarm("after the hang", c.staysDown)
+			if isDown := w.living.Load() == 0; isDown != c.staysDown {
+				t.Errorf("%s: %d live", id, w.living.Load())
 			}
-			time.Sleep(5 * time.Minute)
+			s.want(t, "starting active e2", "running active e2")
+			s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
+			time.Sleep(time.Second)
+			wantAlarm("after the stop", false)
 		})
 	}
 }

@@ -1,12 +1,6 @@
 package process
 
-import (
-	"errors"
-
-	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
-)
+import "github.com/asynkron/protoactor-go/actor"
 
 // WithEscalation lets the supervisor strategy of a plain parent handle every abnormal end of an actor made with Props as it handles a panic:
 // an Exit with an error, a failed Init, a supervisor that gives up. The strategy's decider gets the exit reason. Without the option such an
@@ -34,10 +28,7 @@ type resumed struct{}
 func (m *mailbox) escalate(a alive) bool {
 	l := a.lifeOf()
 	hasPlainParent := !l.orphan && !l.nursed
-	if !hasPlainParent || l.phase != exiting || EndingOf(l.reason) != Abnormal {
-		return false
-	}
-	if !m.escalates && !errors.As(l.reason, new(hostapi.NameHeldError)) {
+	if !m.escalates || !hasPlainParent || l.phase != exiting || EndingOf(l.reason) != Abnormal {
 		return false
 	}
 	a.end(l.reason)

@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -31,6 +32,18 @@ type nameWait struct {
 	spawn       func(actor.Context) error
 	isCancelled bool
 }
+
+// A nameHeldError is the name that a persistent actor has waited for in vain.
+type nameHeldError string
+
+func (e nameHeldError) Error() string {
+	return fmt.Sprintf("a persistent actor needs the name %s, which an abandoned one still has: %v", e.HeldName(), actor.ErrNameExists)
+}
+
+func (nameHeldError) Unwrap() error { return actor.ErrNameExists }
+
+// HeldName lets package app raise an alarm.
+func (e nameHeldError) HeldName() string { return string(e) }
 
 func (h *shell) spawn(ctx actor.Context, f spawn) {
 	if h.isPersistent(f.id) {
@@ -153,7 +166,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		return halt{&StartError{ID: w.rec.id, Reason: hostapi.NameHeldError{Name: name}}}, true
+		return halt{&StartError{ID: w.rec.id, Reason: nameHeldError(name)}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {

@@ -1,7 +1,6 @@
 package supervisor_test
 
 import (
-	"context"
 	"fmt"
 	"runtime"
 	"slices"
@@ -253,33 +252,6 @@ func TestTerminatePIDCallsOffTheWaitForAName(t *testing.T) {
 			actorstest.Sleep(10 * time.Minute)
 			if n, err := supervisor.CountChildren(t.Context(), system, top); err != nil || n.Active != 1 || starts.Load() != 2 {
 				t.Errorf("busy for %v: %+v after %d starts, %v", busy, n, starts.Load(), err)
-			}
-		})
-	}
-}
-
-func TestAPlainParentRestartsASupervisorThatGivesUpOnAName(t *testing.T) {
-	for name, upset := range map[string]func(*testing.T, *actor.ActorSystem, *actor.PID){
-		"its predecessor has abandoned the holder": func(_ *testing.T, system *actor.ActorSystem, top *actor.PID) { system.Root.Send(top, "panic") },
-		"it has itself": func(t *testing.T, system *actor.ActorSystem, _ *actor.PID) {
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-			defer cancel()
-			_ = supervisor.TerminateChild(ctx, system, system.NewLocalPID("top/book"), "x")
-			_, _ = supervisor.RestartChild(ctx, system, system.NewLocalPID("top/book"), "x")
-		},
-	} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var starts atomic.Int64
-			inner := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "x", Props: sleepyBook(&starts)}}})
-			top, _ := system.Root.SpawnNamed(fragileAbove(inner), "top")
-			defer system.Root.Stop(top)
-			actorstest.Sleep(time.Second)
-			system.Root.Send(system.NewLocalPID("top/book/x"), 2*time.Minute)
-			actorstest.Sleep(time.Millisecond)
-			upset(t, system, top)
-			actorstest.Sleep(3 * time.Minute)
-			if _, runs := system.ProcessRegistry.GetLocal("top/book/x"); !runs || starts.Load() != 2 {
-				t.Errorf("%s: %d starts, and it runs: %v", name, starts.Load(), runs)
 			}
 		})
 	}

@@ -15,19 +15,6 @@ type persistent interface {
 	Recovering() bool
 }
 
-// A NameHeldError ends a supervisor whose persistent child has waited in vain for its name. Its parent cannot expect that end, so a plain
-// parent gets it as a failure, and the tree of an application fails.
-type NameHeldError struct{ Name string }
-
-func (e NameHeldError) Error() string {
-	return fmt.Sprintf("a persistent actor needs the name %s, which an abandoned one still has: %v", e.Name, actor.ErrNameExists)
-}
-
-func (NameHeldError) Unwrap() error { return actor.ErrNameExists }
-
-// FailsTree marks the error for package app, which cannot import this one.
-func (NameHeldError) FailsTree() {}
-
 // RefusePersistent is an option for an actor that is spawned beside an abandoned namesake. The producer of a persistent actor calls refused,
 // and panics. That goes for the named descendants too.
 func RefusePersistent(refused func(why error)) actor.PropsOption {
