@@ -187,7 +187,11 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 	defer m.catch(a, nil)
 	switch msg := msg.(type) {
 	case *actor.Stop:
-		if m.escalate(a) || a.stop(m.ctx) {
+		if m.escalate(a) {
+			return
+		}
+		if a.stop(m.ctx) {
+			m.deferring = true
 			return
 		}
 		m.stopping = true
@@ -206,6 +210,7 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 			return
 		}
 		m.restarting, m.fed = true, false
+		m.deferring = false
 		m.restarts++
 	case *actor.Watch:
 		if l := a.lifeOf(); l.phase == buried { // a late watcher gets the reason, too

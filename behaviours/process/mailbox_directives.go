@@ -16,6 +16,7 @@ func WithEscalation() actor.PropsOption {
 // directives is what a mailbox remembers, across incarnations, to follow the strategy of a plain parent.
 type directives struct {
 	escalates  bool // the actor has WithEscalation
+	deferring  bool // the present incarnation was told to stop, and takes its time
 	stopping   bool // protoactor has begun to stop the actor
 	restarting bool // protoactor has begun a restart, and has not resumed the mailbox yet
 	fed        bool // the present incarnation has been given a message
@@ -28,7 +29,8 @@ type resumed struct{}
 func (m *mailbox) escalate(a alive) bool {
 	l := a.lifeOf()
 	hasPlainParent := !l.orphan && !l.nursed
-	if !m.escalates || !hasPlainParent || l.phase != exiting || EndingOf(l.reason) != Abnormal {
+	mayEscalate := m.escalates && hasPlainParent && !m.deferring // a restart would undo that stop
+	if !mayEscalate || l.phase != exiting || EndingOf(l.reason) != Abnormal {
 		return false
 	}
 	a.end(l.reason)
