@@ -1,14 +1,15 @@
 package app
 
 import (
-	"context"
 	"errors"
 	"path"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A supervisor ends if its persistent child cannot get its name. Below the top, that need not fail the application: a plain parent may
@@ -17,49 +18,79 @@ import (
 
 // A givingUp is such an end.
 type givingUp struct {
-	system           *actor.ActorSystem
-	supervisor, name string
-	holder           actor.Process // the abandoned actor that had the name
+	tree         *tree
+	parent, name string        // the supervisor's parent, and the name that it has waited for
+	holder       actor.Process // the abandoned actor that had the name
 }
 
-// givenUp has the Hang of each givingUp, until that is over or its role has ended.
+// A lapse is what follows a givingUp.
+type lapse struct {
+	Hang
+	isReplaced atomic.Bool // the parent has started a supervisor since
+}
+
+// givenUp has the *lapse of each givingUp, until that is over or its tree stops.
 var givenUp sync.Map
 
-// noteGivingUp takes the exit reason of an actor that has stopped.
-func (a *treeActor) noteGivingUp(reason error) {
+// noteGivingUp takes an incarnation that has ended.
+func (a *treeActor) noteGivingUp(ended actor.Actor) {
+	t := a.guard.tree
 	var held interface{ HeldName() string }
-	if a.isTop || !errors.As(reason, &held) {
+	if reason := process.ExitReason(ended); a.isTop || t.stopping.Load() || !errors.As(reason, &held) {
 		return
 	}
-	role, end := a.guard.role(), givingUp{system: a.guard.tree.system, supervisor: a.pid.GetId(), name: held.HeldName()}
-	end.holder, _ = end.system.ProcessRegistry.GetLocal(end.name)
-	why := "actor " + end.name + " is down because its supervisor has given up on its hung predecessor"
-	if _, isKnown := givenUp.LoadOrStore(end, Hang{Instance: role.Instance(), Since: time.Now(), Why: why}); !isKnown {
-		context.AfterFunc(role, func() { givenUp.Delete(end) })
+	end := givingUp{tree: t, parent: path.Dir(a.pid.GetId()), name: held.HeldName()}
+	end.holder, _ = t.system.ProcessRegistry.GetLocal(end.name)
+	known, _ := givenUp.LoadOrStore(end, &lapse{Hang: Hang{Instance: a.guard.role().Instance(), Since: time.Now()}})
+	known.(*lapse).isReplaced.Store(false)
+}
+
+// noteReplacement takes an incarnation that has started. A parent may give the next supervisor any name.
+func (a *treeActor) noteReplacement(started actor.Actor) {
+	if !defersStop(started) {
+		return
+	}
+	for key, known := range givenUp.Range {
+		if end := key.(givingUp); end.tree == a.guard.tree && end.parent == path.Dir(a.pid.GetId()) {
+			known.(*lapse).isReplaced.Store(true)
+		}
 	}
 }
 
-// lasts reports whether the name is still held, or the supervisor's parent lives on without it. One without a chosen name has no
-// recognisable successor.
-func (g givingUp) lasts() bool {
-	holder, isHeld := g.system.ProcessRegistry.GetLocal(g.name)
-	if isHeld && holder == g.holder {
-		return true
+// trouble says what is still wrong. It is empty if nothing is.
+func (g givingUp) trouble(isReplaced bool) string {
+	holder, isHeld := g.tree.system.ProcessRegistry.GetLocal(g.name)
+	_, hasParent := g.tree.system.ProcessRegistry.GetLocal(g.parent)
+	switch {
+	case isHeld && holder == g.holder:
+		return "actor " + g.name + " is down because its predecessor still hangs"
+	case hasParent && !isReplaced:
+		return "actor " + g.name + " is down although its predecessor has ended; its supervisor has not come back"
 	}
-	_, isBack := g.system.ProcessRegistry.GetLocal(g.supervisor)
-	_, hasParent := g.system.ProcessRegistry.GetLocal(path.Dir(g.supervisor))
-	return hasParent && !isBack && !strings.HasPrefix(path.Base(g.supervisor), "$")
+	return ""
 }
 
 func givenUpIn(system *actor.ActorSystem) (hangs []Hang) {
-	for key, hang := range givenUp.Range {
-		switch end := key.(givingUp); {
-		case end.system != system:
-		case end.lasts():
-			hangs = append(hangs, hang.(Hang))
-		default:
-			givenUp.Delete(end)
+	for key, known := range givenUp.Range {
+		end, l := key.(givingUp), known.(*lapse)
+		if end.tree.system != system {
+			continue
 		}
+		hang := l.Hang
+		if hang.Why = end.trouble(l.isReplaced.Load()); hang.Why == "" {
+			givenUp.Delete(end)
+			continue
+		}
+		hangs = append(hangs, hang)
 	}
 	return hangs
+}
+
+// forgetGivenUp is for a tree that stops. Its stop has alarms of its own.
+func (t *tree) forgetGivenUp() {
+	for key := range givenUp.Range {
+		if key.(givingUp).tree == t {
+			givenUp.Delete(key)
+		}
+	}
 }

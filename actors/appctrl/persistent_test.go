@@ -9,7 +9,9 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
@@ -20,19 +22,35 @@ func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
 func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
-	for id, c := range map[string]struct {
-		above     func(*actor.Props) *actor.Props
+	respawning := func(child *actor.Props) *actor.Props {
+		return actor.PropsFromFunc(func(ctx actor.Context) {
+			switch ctx.Message().(type) {
+			case *actor.Started:
+				_, _ = ctx.SpawnNamed(child, "0")
+			case *actor.Terminated:
+				if app.From(ctx).Active() {
+					_, _ = ctx.SpawnNamed(child, "1")
+				}
+			}
+		})
+	}
+	escalating := func(child *actor.Props) *actor.Props { return plainParent(child.Configure(process.WithEscalation())) }
+	const id = "tree/0/0"
+	for name, c := range map[string]struct {
+		parent    func(*actor.Props) *actor.Props
 		staysDown bool
 	}{
-		"tree/0":   {above: func(inner *actor.Props) *actor.Props { return supervised(inner) }},
-		"tree/0/0": {above: func(inner *actor.Props) *actor.Props { return supervised(plainParent(inner)) }, staysDown: true},
+		"supervisor":         {parent: parents["supervisor"]},
+		"plain":              {parent: plainParent, staysDown: true},
+		"with escalation":    {parent: escalating},
+		"under another name": {parent: respawning},
 	} {
 		var w workers
-		onTree(t, c.above(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} }))), func(t *testing.T, s *stage) {
+		onTree(t, supervised(c.parent(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })))), func(t *testing.T, s *stage) {
 			wantAlarm := func(when string, want bool) {
 				slow := appctrl.Slow(s.system)
 				if stands := len(slow) == 1 && slow[0].Instance == "pair/switch" && strings.Contains(slow[0].Why, id+"/0 is down"); stands != want || len(slow) > 1 {
-					t.Errorf("%s, %s: %v", id, when, slow)
+					t.Errorf("%s, %s: %v", name, when, slow)
 				}
 			}
 			s.tell(s.active(2))
@@ -47,7 +65,7 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			wantAlarm("after the hang", c.staysDown)
 			if isDown := w.living.Load() == 0; isDown != c.staysDown {
-				t.Errorf("%s: %d live", id, w.living.Load())
+				t.Errorf("%s: %d live", name, w.living.Load())
 			}
 			s.want(t, "starting active e2", "running active e2")
 			s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})

@@ -191,7 +191,7 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 			return
 		}
 		if a.stop(m.ctx) {
-			m.deferring = true
+			_, m.deferring = HostOf(m.ctx.Actor()).(interface{ ObeysStop() })
 			return
 		}
 		m.stopping = true

@@ -16,7 +16,7 @@ func WithEscalation() actor.PropsOption {
 // directives is what a mailbox remembers, across incarnations, to follow the strategy of a plain parent.
 type directives struct {
 	escalates  bool // the actor has WithEscalation
-	deferring  bool // the present incarnation was told to stop, and takes its time
+	deferring  bool // the present incarnation is a supervisor that was told to stop; other machines may tell themselves
 	stopping   bool // protoactor has begun to stop the actor
 	restarting bool // protoactor has begun a restart, and has not resumed the mailbox yet
 	fed        bool // the present incarnation has been given a message

@@ -43,6 +43,12 @@ type core interface {
 	count() Counts
 }
 
+// ObeysStop tells package process that a supervisor never stops itself, so no escalation may undo its stop.
+func (*state) ObeysStop() {}
+
+// ObeysStop is that of state.
+func (*pool) ObeysStop() {}
+
 func newCore(spec Spec) core {
 	if spec.Strategy == SimpleOneForOne {
 		return newPool(spec)
