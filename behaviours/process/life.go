@@ -48,6 +48,7 @@ type life struct {
 }
 
 type alive interface {
+	StopDeferrer
 	lifeOf() *life
 	stop(ctx actor.Context) bool
 	ready() bool

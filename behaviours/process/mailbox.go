@@ -187,11 +187,7 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 	defer m.catch(a, nil)
 	switch msg := msg.(type) {
 	case *actor.Stop:
-		if m.escalate(a) {
-			return
-		}
-		if a.stop(m.ctx) {
-			_, m.deferring = HostOf(m.ctx.Actor()).(interface{ ObeysStop() })
+		if m.divertStop(a) {
 			return
 		}
 		m.stopping = true
@@ -206,11 +202,10 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 		Respond(msg.from, m.inspect(a), nil)
 		return
 	case *actor.Restart:
-		if m.stopping { // protoactor would revive the actor without its name
+		if m.stopping || m.mustEnd { // protoactor would revive the actor, perhaps without its name
 			return
 		}
 		m.restarting, m.fed = true, false
-		m.deferring = false
 		m.restarts++
 	case *actor.Watch:
 		if l := a.lifeOf(); l.phase == buried { // a late watcher gets the reason, too
@@ -290,6 +285,8 @@ func (m *mailbox) catch(a alive, msg any) {
 	case a.fail(failure):
 	case a.lifeOf().nursed && len(m.ctx.Children()) == 0:
 		m.ctx.Stop(a.lifeOf().self) // its supervisor would do so, and reads the reason when it is gone
+	case m.mustEnd && !m.stopping && !a.lifeOf().nursed:
+		m.ctx.Stop(a.lifeOf().self)
 	default:
 		m.EscalateFailure(failure, msg)
 	}

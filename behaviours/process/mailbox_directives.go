@@ -1,10 +1,15 @@
 package process
 
-import "github.com/asynkron/protoactor-go/actor"
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
+)
 
 // WithEscalation lets the supervisor strategy of a plain parent handle every abnormal end of an actor made with Props as it handles a panic:
 // an Exit with an error, a failed Init, a supervisor that gives up. The strategy's decider gets the exit reason. Without the option such an
 // actor is only logged and stopped. It has no effect on an actor without a parent, or below a supervisor of package supervisor.
+// A parent that stops or restarts outranks it: see Machine.Stop.
 func WithEscalation() actor.PropsOption {
 	return actor.WithOnInit(func(ctx actor.Context) {
 		if l, ours := lifeOf(ctx); ours {
@@ -16,7 +21,7 @@ func WithEscalation() actor.PropsOption {
 // directives is what a mailbox remembers, across incarnations, to follow the strategy of a plain parent.
 type directives struct {
 	escalates  bool // the actor has WithEscalation
-	deferring  bool // the present incarnation is a supervisor that was told to stop; other machines may tell themselves
+	mustEnd    bool // the machine has deferred a stop that no restart may undo
 	stopping   bool // protoactor has begun to stop the actor
 	restarting bool // protoactor has begun a restart, and has not resumed the mailbox yet
 	fed        bool // the present incarnation has been given a message
@@ -25,11 +30,31 @@ type directives struct {
 // resumed is queued before each ResumeMailbox, which the queues of protoactor keep to themselves.
 type resumed struct{}
 
+// divertStop offers a stop to the escalation and to the machine, and reports whether one has taken it. The stop of a parent is final,
+// because a parent that stops or restarts waits for the end. Any other may be the machine's own, on its way to a failure.
+func (m *mailbox) divertStop(a alive) bool {
+	l := a.lifeOf()
+	mayBeDiverted := m.escalates || a.DefersStop()
+	if !mayBeDiverted || l.phase >= ended {
+		return false
+	}
+	isParents := !hostapi.TakeStopMark(l.plane.system, l.self, l.proc)
+	if m.escalate(a) {
+		return true
+	}
+	if !a.stop(m.ctx) {
+		return false
+	}
+	_, neverStopsItself := HostOf(m.ctx.Actor()).(interface{ ObeysStop() })
+	m.mustEnd = m.mustEnd || isParents || neverStopsItself
+	return true
+}
+
 // escalate makes a failure of an abnormal Exit, in place of its stop. It reports whether it has.
 func (m *mailbox) escalate(a alive) bool {
 	l := a.lifeOf()
 	hasPlainParent := !l.orphan && !l.nursed
-	mayEscalate := m.escalates && hasPlainParent && !m.deferring // a restart would undo that stop
+	mayEscalate := m.escalates && hasPlainParent && !m.mustEnd
 	if !mayEscalate || l.phase != exiting || EndingOf(l.reason) != Abnormal {
 		return false
 	}

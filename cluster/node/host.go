@@ -32,6 +32,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "receiverMiddlewareChain", reflect.TypeFor[actor.ReceiverFunc]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
+		{reflect.TypeFor[actor.ActorProcess](), "dead", reflect.TypeFor[int32]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
 		{reflect.TypeFor[eventstream.EventStream](), "subscriptions", reflect.TypeFor[[]*eventstream.Subscription]()},
 		{contextType(system), "self", reflect.TypeFor[*actor.PID]()},

@@ -34,6 +34,22 @@ func MailboxOf(proc actor.Process) actor.Mailbox {
 	return *reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*actor.Mailbox)
 }
 
+var deadField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("dead")
+
+// TakeStopMark reports whether Stop was called with an actor's PID since the last look. The stops that a parent sends by its strategy, or
+// in its own stop or restart, leave no mark. The mark makes PIDs look the name up again, so it stays on an actor that has lost its name.
+func TakeStopMark(system *actor.ActorSystem, self *actor.PID, proc actor.Process) bool {
+	if _, isActor := proc.(*actor.ActorProcess); !isActor {
+		return true
+	}
+	mark := (*atomic.Int32)(reflect.ValueOf(proc).Elem().FieldByIndex(deadField.Index).Addr().UnsafePointer())
+	wasSet := mark.Swap(0) == 1
+	if holder, _ := system.ProcessRegistry.GetLocal(self.GetId()); holder != proc {
+		mark.Store(1)
+	}
+	return wasSet
+}
+
 // forgetProcess makes a PID look up its name again.
 func forgetProcess(pid *actor.PID) {
 	(*atomic.Pointer[actor.Process])(reflect.ValueOf(pid).Elem().FieldByName("p").Addr().UnsafePointer()).Store(nil)
