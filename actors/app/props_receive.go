@@ -55,11 +55,9 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		}
 		a.promoted = false
 		a.deliver(next, c, envelope, nil)
-		a.noteReplacement(c.Actor())
 		a.promote(next, c)
 		return
 	case *actor.Restarting:
-		a.noteGivingUp(c.Actor())
 		if a.isTop {
 			g.fail(a.pid.GetId(), errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
 		}
@@ -68,7 +66,6 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.leaveVacancy()
 		defer a.childless.Store(true)
 	case *actor.Stopped:
-		a.noteGivingUp(c.Actor())
 		a.leaveVacancy()
 		a.countDropped(a.backlog())
 		a.ended.Store(true)

@@ -1,13 +1,11 @@
 package app
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
-	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A treeRouter is a router of protoactor within a tree. It stands behind the PID that its spawn has returned, with the rules of a treeActor:
@@ -38,26 +36,6 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 		r.halt()
 	}
 	return r.isTied()
-}
-
-// SlowActors returns the routers that have been ending for 10 s, and the persistent actors that a supervisor has given up on. A router that
-// is in no tree of Props has no Instance. A member raises the alarm actor-slow for them; programs have no use for it.
-func SlowActors(system *actor.ActorSystem) []Hang {
-	slow := givenUpIn(system)
-	for _, router := range process.SlowRouters(system) {
-		hang := Hang{Since: router.Since, Why: "router " + router.PID.GetId() + " is slow to stop"}
-		if r, isInTree := hostfields.Pinned(router.PID).(*treeRouter); isInTree {
-			if r.guard.tree.stopping.Load() { // the stop of a tree has alarms of its own
-				continue
-			}
-			hang.Instance = r.guard.role().Instance()
-		}
-		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
-			hang.Why += " after a worker's failure"
-		}
-		slow = append(slow, hang)
-	}
-	return slow
 }
 
 // halt stops the router in place of its parent, which may hang. The next tree needs the name.

@@ -69,7 +69,6 @@ func (g *mailGuard) end() error {
 	began, limits := time.Now(), g.stopLimits()
 	inOrder, within := stopTimes(limits.timeout, limits.hangAfter)
 	isRetry := g.tree.stopping.Swap(true)
-	defer g.tree.forgetGivenUp()
 	var drained time.Duration // the default stop timeout includes the drain
 	if !isRetry {
 		drained = g.role().departure.Elapsed()

@@ -1,6 +1,7 @@
 package appctrl_test
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"testing"
@@ -22,17 +23,20 @@ func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
 func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
-	respawning := func(child *actor.Props) *actor.Props {
-		return actor.PropsFromFunc(func(ctx actor.Context) {
-			switch ctx.Message().(type) {
-			case *actor.Started:
-				_, _ = ctx.SpawnNamed(child, "0")
-			case *actor.Terminated:
-				if app.From(ctx).Active() {
-					_, _ = ctx.SpawnNamed(child, "1")
+	// The parent answers the end of its child with the spawn of another, or of the same Props if that is nil.
+	respawning := func(name string, another *actor.Props) func(*actor.Props) *actor.Props {
+		return func(child *actor.Props) *actor.Props {
+			return actor.PropsFromFunc(func(ctx actor.Context) {
+				switch ctx.Message().(type) {
+				case *actor.Started:
+					_, _ = ctx.SpawnNamed(child, "0")
+				case *actor.Terminated:
+					if app.From(ctx).Active() {
+						_, _ = ctx.SpawnNamed(cmp.Or(another, child), name)
+					}
 				}
-			}
-		})
+			})
+		}
 	}
 	escalating := func(child *actor.Props) *actor.Props { return plainParent(child.Configure(process.WithEscalation())) }
 	const id = "tree/0/0"
@@ -43,7 +47,8 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		"supervisor":         {parent: parents["supervisor"]},
 		"plain":              {parent: plainParent, staysDown: true},
 		"with escalation":    {parent: escalating},
-		"under another name": {parent: respawning},
+		"under another name": {parent: respawning("1", nil)},
+		"beside another":     {parent: respawning("1", supervisor.Props(supervisor.Spec{})), staysDown: true},
 	} {
 		var w workers
 		onTree(t, supervised(c.parent(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })))), func(t *testing.T, s *stage) {

@@ -11,8 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // A journaled actor writes each request to its journal, and answers with its name.
@@ -60,6 +62,44 @@ func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
 			actorstest.Sleep(2 * time.Minute)
 			if name, err := call(0); err != nil || (name != own && want != "<nil>") {
 				t.Errorf("afterwards: %q, %v; want %q", name, err, own)
+			}
+		})
+	}
+}
+
+// The book is busy for three minutes, and is restarted meanwhile.
+func TestASupervisorInAnEntityThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
+	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	props := actor.PropsFromFunc(func(c actor.Context) {
+		switch c.Message().(type) {
+		case *actor.Started:
+			_, _ = c.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}}), "books")
+		case *wrapperspb.StringValue:
+			c.Respond(wrapperspb.String(c.Self().GetId() + "/books"))
+		}
+	})
+	for idle, alarms := range map[time.Duration][]string{
+		time.Hour:        {"still hangs", "still hangs", "has not come back"},
+		90 * time.Second: {"still hangs", "", ""},
+	} {
+		runProps(t, props, entity.Config{Idle: idle}, func(t *testing.T, s *site) {
+			name, _ := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.String(""))
+			books := s.system.NewLocalPID(name.GetValue())
+			actorstest.Sleep(time.Second)
+			s.system.Root.Send(s.system.NewLocalPID(books.GetId()+"/book"), wrapperspb.Int64(int64(3*time.Minute)))
+			actorstest.Sleep(time.Second)
+			go func() {
+				_ = supervisor.TerminateChild(actorstest.Context(t), s.system, books, "book")
+				_, _ = supervisor.RestartChild(actorstest.Context(t), s.system, books, "book")
+			}()
+			for i, want := range alarms {
+				actorstest.Sleep(75 * time.Second)
+				slow := app.SlowActors(s.system)
+				stands := len(slow) == 1 && strings.Contains(slow[0].Why, books.GetId()+"/book is down") && strings.Contains(slow[0].Why, want)
+				if want == "" && len(slow) > 0 || want != "" && !stands {
+					t.Errorf("idle for %v, look %d: %v; want %q", idle, i, slow, want)
+				}
 			}
 		})
 	}

@@ -130,6 +130,7 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
+		noteSuccessor(ctx, h.spec)
 		return boot{}, true
 	case *nameWait:
 		return h.lookForName(ctx, msg)

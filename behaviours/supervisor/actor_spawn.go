@@ -33,18 +33,6 @@ type nameWait struct {
 	isCancelled bool
 }
 
-// A nameHeldError is the name that a persistent actor has waited for in vain.
-type nameHeldError string
-
-func (e nameHeldError) Error() string {
-	return fmt.Sprintf("a persistent actor needs the name %s, which an abandoned one still has: %v", e.HeldName(), actor.ErrNameExists)
-}
-
-func (nameHeldError) Unwrap() error { return actor.ErrNameExists }
-
-// HeldName lets package app raise an alarm.
-func (e nameHeldError) HeldName() string { return string(e) }
-
 func (h *shell) spawn(ctx actor.Context, f spawn) {
 	if h.isPersistent(f.id) {
 		f.name = f.id
@@ -166,7 +154,9 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		return halt{&StartError{ID: w.rec.id, Reason: nameHeldError(name)}}, true
+		noteLapse(ctx, h.spec, name)
+		err = fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)
+		return halt{&StartError{ID: w.rec.id, Reason: err}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {
