@@ -15,6 +15,7 @@ import (
 const (
 	askAgain  = 200 * time.Millisecond // between two questions of a command that waits
 	eachStop  = 5 * time.Second        // for one request to stop
+	leastStop = 2 * time.Second        // the least time of a repeated request; the member leaves a tenth of it for the way of its answer
 	endWithin = 30 * time.Second       // for the member to end, once nothing holds it up
 )
 
@@ -76,14 +77,14 @@ func isMember(ctx context.Context, c admin.Client, args []string) error {
 // stopMember asks until the member stops, and waits until it has.
 func stopMember(ctx context.Context, c admin.Client, wait time.Duration, force bool) (string, error) {
 	deadline := time.Now().Add(wait)
-	for {
-		each, cancel := context.WithTimeout(ctx, max(askAgain, min(eachStop, time.Until(deadline))))
+	for least := askAgain; ; least = leastStop {
+		each, cancel := context.WithTimeout(ctx, max(least, min(eachStop, time.Until(deadline))))
 		name, err := c.Stop(each, force)
 		cancel()
 		switch {
 		case err == nil:
 			return name, awaitEnd(ctx, c, name)
-		case !errors.Is(err, admin.ErrHeld) || !time.Now().Before(deadline):
+		case !errors.Is(err, admin.ErrHeld) || time.Until(deadline) <= askAgain:
 			return "", err
 		}
 		if err := pause(ctx, askAgain); err != nil {
