@@ -395,3 +395,30 @@ func TestARouterWaitsForAFailedTreeWithAGoroutine(t *testing.T) {
 		}, func(c *appctrl.Config) { c.Limits.MaxRestarts = restarts })
 	}
 }
+
+// A lateCounter is a mailbox whose sender has queued a message, and has not counted it yet.
+type lateCounter struct{ actor.Mailbox }
+
+func (m lateCounter) UserMessageCount() int { return m.Mailbox.UserMessageCount() - 1 }
+
+func TestADrainEndsWithTheLastMessageBelowIt(t *testing.T) {
+	const jobs, each = 3, 100 * time.Microsecond
+	var done atomic.Int64
+	worker := actor.PropsFromFunc(func(ctx actor.Context) {
+		if d, is := ctx.Message().(time.Duration); is {
+			time.Sleep(d)
+			done.Add(1)
+		}
+	})
+	late := actor.WithMailbox(func() actor.Mailbox { return lateCounter{actor.Unbounded()()} })
+	byDefault(t, app.Props("tree", plainParent(worker).Configure(late)), func(t *testing.T, s *stage) {
+		for range jobs {
+			s.system.Root.Send(s.system.NewLocalPID("tree/0"), each)
+		}
+		s.tell(quiesce)
+		time.Sleep((jobs + 1) * each)
+		if s.hasReported(t, "quiesced"); done.Load() != jobs {
+			t.Errorf("%d of %d jobs are done", done.Load(), jobs)
+		}
+	})
+}
