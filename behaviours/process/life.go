@@ -38,6 +38,9 @@ type life struct {
 	// isOver lets the parent read reason and isReady. It is false in an actor that was abandoned, and still runs.
 	isOver atomic.Bool
 
+	// shownIn is where the mailbox keeps the incarnation for those who post a stop; may be nil.
+	shownIn *atomic.Pointer[life]
+
 	timers    map[uint64]*time.Timer
 	asks      map[uint64]*relay // nil: the answer is in the mailbox
 	lastTimer uint64            // of timers and asks
@@ -48,7 +51,6 @@ type life struct {
 }
 
 type alive interface {
-	StopDeferrer
 	lifeOf() *life
 	stop(ctx actor.Context) bool
 	ready() bool
@@ -85,6 +87,15 @@ func (l *life) begin(ctx actor.Context) {
 	l.started = time.Now().UnixNano()
 	l.orphan = ctx.Parent() == nil
 	l.phase = live
+	l.showIn(l.shownIn)
+}
+
+// showIn stores the incarnation in a place as soon as it has begun.
+func (l *life) showIn(place *atomic.Pointer[life]) {
+	l.shownIn = place
+	if place != nil && l.phase != unborn {
+		place.Store(l)
+	}
 }
 
 // announce tells that the actor has started, once.

@@ -65,8 +65,11 @@ func (m *mailbox) queue(msg any) {
 
 // PostSystemMessage queues a system message.
 func (m *mailbox) PostSystemMessage(msg any) {
-	if _, resumes := msg.(*actor.ResumeMailbox); resumes {
+	switch msg.(type) {
+	case *actor.ResumeMailbox:
 		m.PostSystemMessage(resumed{})
+	case *actor.Stop:
+		m.noteStop()
 	}
 	if m.foreign != nil {
 		m.foreign.PostSystemMessage(msg)
@@ -129,6 +132,7 @@ func (m *mailbox) resident() (alive, bool) {
 	a, ok := m.ctx.Actor().(alive)
 	if ok {
 		m.who = a
+		a.lifeOf().showIn(&m.begun)
 		a.lifeOf().drains = true
 		m.escalates = m.escalates || a.lifeOf().escalates
 	}
@@ -187,7 +191,7 @@ func (m *mailbox) InvokeSystemMessage(msg any) {
 	defer m.catch(a, nil)
 	switch msg := msg.(type) {
 	case *actor.Stop:
-		if m.divertStop(a) {
+		if m.escalate(a) || m.deferStop(a) {
 			return
 		}
 		m.stopping = true

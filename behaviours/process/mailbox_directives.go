@@ -1,6 +1,8 @@
 package process
 
 import (
+	"sync/atomic"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/internal/hostapi"
@@ -25,28 +27,29 @@ type directives struct {
 	stopping   bool // protoactor has begun to stop the actor
 	restarting bool // protoactor has begun a restart, and has not resumed the mailbox yet
 	fed        bool // the present incarnation has been given a message
+
+	hasFinalStop atomic.Bool          // a stop has been posted that is not the machine's own
+	begun        atomic.Pointer[life] // the latest incarnation that has begun; others than the actor read only what begin has set
 }
 
 // resumed is queued before each ResumeMailbox, which the queues of protoactor keep to themselves.
 type resumed struct{}
 
-// divertStop offers a stop to the escalation and to the machine, and reports whether one has taken it. The stop of a parent is final,
-// because a parent that stops or restarts waits for the end. Any other may be the machine's own, on its way to a failure.
-func (m *mailbox) divertStop(a alive) bool {
-	l := a.lifeOf()
-	mayBeDiverted := m.escalates || a.DefersStop()
-	if !mayBeDiverted || l.phase >= ended {
-		return false
+// noteStop runs in the goroutine that posts a stop. The stop of a parent is final, because a parent that stops or restarts waits for the
+// end. One by PID may be the machine's own, on its way to a failure.
+func (m *mailbox) noteStop() {
+	if l := m.begun.Load(); l == nil || !hostapi.TakeStopMark(l.plane.system, l.self, l.proc) {
+		m.hasFinalStop.Store(true)
 	}
-	isParents := !hostapi.TakeStopMark(l.plane.system, l.self, l.proc)
-	if m.escalate(a) {
-		return true
-	}
+}
+
+// deferStop offers a stop to the machine, and reports whether that has taken it.
+func (m *mailbox) deferStop(a alive) bool {
 	if !a.stop(m.ctx) {
 		return false
 	}
 	_, neverStopsItself := HostOf(m.ctx.Actor()).(interface{ ObeysStop() })
-	m.mustEnd = m.mustEnd || isParents || neverStopsItself
+	m.mustEnd = neverStopsItself || m.hasFinalStop.Load()
 	return true
 }
 

@@ -50,7 +50,10 @@ func TestAFailureInADeferredStopHoldsUpNoParent(t *testing.T) {
 		"the parent stops":    {func(x tree) { x.root.Stop(x.parent) }, 1, false},
 		"the parent restarts": {func(x tree) { x.root.Send(x.parent, "panic") }, 2, true},
 		"it stops itself":     {func(x tree) { x.root.Send(x.machine, stopsItself) }, 2, true},
-		"it is poisoned":      {func(x tree) { x.root.Poison(x.machine) }, 2, true},
+		"it stops itself twice": {func(x tree) {
+			x.root.Send(x.machine, func(ctx actor.Context) { stopsItself(ctx); stopsItself(ctx) })
+		}, 2, true},
+		"it is poisoned": {func(x tree) { x.root.Poison(x.machine) }, 2, true},
 		"the parent stops during its own stop": {func(x tree) {
 			x.root.Send(x.machine, stopsItself)
 			actorstest.Sleep(time.Second)
@@ -102,4 +105,26 @@ func TestAFailureInADeferredStopHoldsUpNoParent(t *testing.T) {
 			})
 		}
 	}
+}
+
+// An abandoned actor loses its name to a successor.
+func TestAMachineThatHasLostItsNameEndsInItsStop(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var starts atomic.Int32
+		var machine *actor.PID
+		props := drainer(&starts, func(actor.Context) { panic("no flush") })
+		parent := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+			if _, is := ctx.Message().(*actor.Started); is {
+				machine = ctx.Spawn(props)
+			}
+		}))
+		defer system.Root.Stop(parent)
+		actorstest.Sleep(time.Second)
+		proc, _ := system.ProcessRegistry.Get(machine)
+		system.ProcessRegistry.Remove(machine)
+		proc.Stop(machine)
+		if actorstest.Sleep(time.Minute); starts.Load() != 1 {
+			t.Errorf("%d starts", starts.Load())
+		}
+	})
 }

@@ -36,15 +36,23 @@ func MailboxOf(proc actor.Process) actor.Mailbox {
 
 var deadField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("dead")
 
-// TakeStopMark reports whether Stop was called with an actor's PID since the last look. The stops that a parent sends by its strategy, or
-// in its own stop or restart, leave no mark. The mark makes PIDs look the name up again, so it stays on an actor that has lost its name.
+// TakeStopMark reports whether the stop that is being posted comes from a call of Stop with the actor's PID. The stops that a parent sends
+// by its strategy, or in its own stop or restart, set no mark. It returns false for an actor that has lost its name: that one keeps the
+// mark, which makes PIDs look the name up again.
 func TakeStopMark(system *actor.ActorSystem, self *actor.PID, proc actor.Process) bool {
 	if _, isActor := proc.(*actor.ActorProcess); !isActor {
 		return true
 	}
+	hasName := func() bool {
+		holder, _ := system.ProcessRegistry.GetLocal(self.GetId())
+		return holder == proc
+	}
+	if !hasName() {
+		return false
+	}
 	mark := (*atomic.Int32)(reflect.ValueOf(proc).Elem().FieldByIndex(deadField.Index).Addr().UnsafePointer())
 	wasSet := mark.Swap(0) == 1
-	if holder, _ := system.ProcessRegistry.GetLocal(self.GetId()); holder != proc {
+	if !hasName() { // it has just been removed
 		mark.Store(1)
 	}
 	return wasSet
