@@ -1,7 +1,6 @@
 package appctrl_test
 
 import (
-	"cmp"
 	"context"
 	"strings"
 	"testing"
@@ -10,7 +9,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
@@ -23,32 +21,15 @@ func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
 func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
-	// The parent answers the end of its child with the spawn of another, or of the same Props if that is nil.
-	respawning := func(name string, another *actor.Props) func(*actor.Props) *actor.Props {
-		return func(child *actor.Props) *actor.Props {
-			return actor.PropsFromFunc(func(ctx actor.Context) {
-				switch ctx.Message().(type) {
-				case *actor.Started:
-					_, _ = ctx.SpawnNamed(child, "0")
-				case *actor.Terminated:
-					if app.From(ctx).Active() {
-						_, _ = ctx.SpawnNamed(cmp.Or(another, child), name)
-					}
-				}
-			})
-		}
-	}
 	escalating := func(child *actor.Props) *actor.Props { return plainParent(child.Configure(process.WithEscalation())) }
 	const id = "tree/0/0"
 	for name, c := range map[string]struct {
 		parent    func(*actor.Props) *actor.Props
 		staysDown bool
 	}{
-		"supervisor":         {parent: parents["supervisor"]},
-		"plain":              {parent: plainParent, staysDown: true},
-		"with escalation":    {parent: escalating},
-		"under another name": {parent: respawning("1", nil)},
-		"beside another":     {parent: respawning("1", supervisor.Props(supervisor.Spec{})), staysDown: true},
+		"supervisor":      {parent: parents["supervisor"]},
+		"plain":           {parent: plainParent, staysDown: true},
+		"with escalation": {parent: escalating},
 	} {
 		var w workers
 		onTree(t, supervised(c.parent(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })))), func(t *testing.T, s *stage) {

@@ -130,7 +130,7 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
-		noteSuccessor(ctx, h.spec)
+		noteSuccessor(ctx)
 		return boot{}, true
 	case *nameWait:
 		return h.lookForName(ctx, msg)
@@ -242,6 +242,9 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case tell:
 		h.tell(ctx, f)
 	case exit:
+		if held, is := errors.AsType[nameHeldError](f.reason); is { // the reason may be that of a supervisor below
+			noteLapse(ctx, held.holder, true)
+		}
 		process.Exit(ctx, f.reason)
 	}
 }

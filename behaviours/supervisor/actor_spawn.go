@@ -30,8 +30,18 @@ type nameWait struct {
 	rec         *record // not yet among the current ones
 	name        string
 	spawn       func(actor.Context) error
+	lapse       *lapse
 	isCancelled bool
 }
+
+// A nameHeldError says that a persistent actor has waited in vain for the name of holder.
+type nameHeldError struct{ holder bearer }
+
+func (e nameHeldError) Error() string {
+	return fmt.Sprintf("a persistent actor needs the name %s, which an abandoned one still has: %v", e.holder.name, actor.ErrNameExists)
+}
+
+func (nameHeldError) Unwrap() error { return actor.ErrNameExists }
 
 func (h *shell) spawn(ctx actor.Context, f spawn) {
 	if h.isPersistent(f.id) {
@@ -134,6 +144,7 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 	ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
+	w.lapse = noteLapse(ctx, bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name), false)
 	process.After(ctx, nameLookEvery, w)
 }
 
@@ -143,20 +154,22 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		return nil, false
 	}
 	h.waitedForName[w.name] += nameLookEvery
-	name, err := ctx.Self().GetId()+"/"+w.name, actor.ErrNameExists
-	switch _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(name); {
+	err := actor.ErrNameExists
+	switch holder := w.lapse.holder; {
 	case w.isCancelled:
-	case !isTaken:
+	case !holder.lives():
 		delete(h.waitedForName, w.name)
+		w.lapse.isResumed.Store(true)
 		err = w.spawn(ctx)
 	default:
 		process.After(ctx, nameLookEvery, w)
+		if time.Since(w.lapse.since) >= maxNameWait {
+			w.lapse.isOverdue.Store(true)
+		}
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		noteLapse(ctx, h.spec, name)
-		err = fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", name, err)
-		return halt{&StartError{ID: w.rec.id, Reason: err}}, true
+		return halt{&StartError{ID: w.rec.id, Reason: nameHeldError{holder}}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {
