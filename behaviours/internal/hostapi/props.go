@@ -52,7 +52,7 @@ func TakeStopMark(system *actor.ActorSystem, self *actor.PID, proc actor.Process
 	}
 	mark := (*atomic.Int32)(reflect.ValueOf(proc).Elem().FieldByIndex(deadField.Index).Addr().UnsafePointer())
 	wasSet := mark.Swap(0) == 1
-	if !hasName() { // it has just been removed
+	if !hasName() { // the actor has just been removed from the registry
 		mark.Store(1)
 	}
 	return wasSet
