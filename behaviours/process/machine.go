@@ -25,8 +25,8 @@ type Machine[S, E, F any] struct {
 
 	// Stop may be nil: a stop from outside then ends the actor at once with ErrShutdown. Otherwise each stop becomes an
 	// event, and the core must end the actor by an effect that calls Exit. If Stop returns false, the actor ends at once.
-	// A failure on the way goes to the strategy of a plain parent, unless the stop has come from that strategy or from the
-	// parent's own stop or restart: then the actor ends.
+	// A failure on the way ends the actor too. It goes to the strategy of a plain parent only if each stop may have been the
+	// machine's own: a local Stop or Poison of its PID, after its start has begun.
 	Stop func(ctx actor.Context) (E, bool)
 	// Ready may be nil: the actor then counts as started as soon as *actor.Started is handled. Otherwise it counts as
 	// started when Ready first returns true after a message, or when it says Started. StartWait and supervisors wait for

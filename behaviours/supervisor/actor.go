@@ -242,9 +242,7 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case tell:
 		h.tell(ctx, f)
 	case exit:
-		if held, is := errors.AsType[nameHeldError](f.reason); is { // the reason may be that of a supervisor below
-			noteLapse(ctx, held.holder, true)
-		}
+		noteExit(ctx, f.reason)
 		process.Exit(ctx, f.reason)
 	}
 }

@@ -159,7 +159,6 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	case w.isCancelled:
 	case !holder.lives():
 		delete(h.waitedForName, w.name)
-		w.lapse.isResumed.Store(true)
 		err = w.spawn(ctx)
 	default:
 		process.After(ctx, nameLookEvery, w)

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -8,6 +9,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A supervisor ends if its persistent child cannot get its name. The actors above it may run on: a plain parent can ignore the end, and a
@@ -44,8 +47,8 @@ type lapse struct {
 	holder     bearer   // the abandoned actor
 	ancestors  []bearer // the actors above the supervisor, its parent last
 	since      time.Time
-	isOverdue  atomic.Bool // a supervisor has still been waiting after maxNameWait
-	isResumed  atomic.Bool // the supervisor has got the name since, or a successor of the supervisor has started
+	isOverdue  atomic.Bool // a supervisor has failed, or has still been waiting after maxNameWait
+	hasFailed  atomic.Bool // the supervisor has failed, and no successor has started
 }
 
 // lasts is false when the whole tree has ended. It is also false when the name is free, and no parent is left that has yet to start a
@@ -54,7 +57,7 @@ func (l *lapse) lasts() bool {
 	if len(l.ancestors) == 0 {
 		return l.holder.lives()
 	}
-	awaitsParent := l.isOverdue.Load() && !l.isResumed.Load() && l.ancestors[len(l.ancestors)-1].lives()
+	awaitsParent := l.hasFailed.Load() && l.ancestors[len(l.ancestors)-1].lives()
 	return awaitsParent || (l.holder.lives() && slices.ContainsFunc(l.ancestors, bearer.lives))
 }
 
@@ -67,16 +70,16 @@ type bearer struct {
 
 func bearerOf(system *actor.ActorSystem, name string) bearer {
 	b := bearer{system: system, name: name}
-	if process, isTaken := system.ProcessRegistry.GetLocal(name); isTaken {
-		b.process = process
+	if proc, isTaken := system.ProcessRegistry.GetLocal(name); isTaken {
+		b.process = proc
 	}
 	return b
 }
 
 func (b bearer) lives() bool { return b.process != nil && b == bearerOf(b.system, b.name) }
 
-// noteLapse records that the calling supervisor waits for the name of holder, or ends for want of it.
-func noteLapse(ctx actor.Context, holder bearer, isOverdue bool) *lapse {
+// noteLapse records that the calling supervisor waits for the name of holder, or fails for want of it.
+func noteLapse(ctx actor.Context, holder bearer, hasFailed bool) *lapse {
 	Lapses(holder.system) // drops those that are over, which nothing else does without a member
 	l, id := &lapse{supervisor: ctx.Self(), holder: holder, since: time.Now()}, ctx.Self().GetId()
 	for i, c := range id {
@@ -87,20 +90,34 @@ func noteLapse(ctx actor.Context, holder bearer, isOverdue bool) *lapse {
 			l.ancestors = append(l.ancestors, above)
 		}
 	}
+	isOverdue := hasFailed
 	if value, isKnown := lapses.Load(holder); isKnown {
 		former := value.(*lapse)
 		l.since, isOverdue = former.since, isOverdue || former.isOverdue.Load()
 	}
 	l.isOverdue.Store(isOverdue)
+	l.hasFailed.Store(hasFailed)
 	lapses.Store(holder, l)
 	return l
+}
+
+// noteExit takes a supervisor that ends. One whose child has a short Start may give up before maxNameWait.
+func noteExit(ctx actor.Context, reason error) {
+	if held, is := errors.AsType[nameHeldError](reason); is { // the reason may be that of a supervisor below
+		noteLapse(ctx, held.holder, true)
+	}
+	for _, value := range lapses.Range {
+		if l := value.(*lapse); l.supervisor == ctx.Self() && l.holder.lives() && process.EndingOf(reason) == process.Abnormal {
+			noteLapse(ctx, l.holder, true)
+		}
+	}
 }
 
 // noteSuccessor takes a supervisor that starts. One under another name is no successor, because its children have other journals.
 func noteSuccessor(ctx actor.Context) {
 	for _, value := range lapses.Range {
 		if l := value.(*lapse); l.holder.system == ctx.ActorSystem() && chosenName(l.supervisor) == chosenName(ctx.Self()) {
-			l.isResumed.Store(true)
+			l.hasFailed.Store(false)
 		}
 	}
 }

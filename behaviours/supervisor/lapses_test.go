@@ -94,3 +94,30 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 		})
 	}
 }
+
+// Each start of the book times out after five seconds, and the name comes free between two of them.
+func TestALapseOfAChildWithAShortStartEndsIfItsSupervisorLives(t *testing.T) {
+	for restarts, staysDown := range map[int]bool{20: false, 2: true} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			var starts atomic.Int64
+			spec := supervisor.Spec{
+				Strategy: supervisor.OneForAll, MaxRestarts: restarts, Period: time.Hour, Backoff: supervisor.Backoff{Min: time.Second, Max: 30 * time.Second},
+				Children: []supervisor.Child{
+					{ID: "book", Props: sleepyBook(&starts), Start: 5 * time.Second},
+					{ID: "x", Props: fragileAbove(actor.PropsFromFunc(func(actor.Context) {}))},
+				},
+			}
+			top, _ := system.Root.SpawnNamed(belowPlain(supervisor.Props(spec)), "top")
+			defer system.Root.Stop(top)
+			actorstest.Sleep(time.Second)
+			system.Root.Send(system.NewLocalPID("top/book/book"), 50*time.Second)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Send(system.NewLocalPID("top/book/x"), "panic")
+			actorstest.Sleep(10 * time.Minute)
+			_, runs := system.ProcessRegistry.GetLocal("top/book/book")
+			if got := supervisor.Lapses(system); runs == staysDown || (len(got) > 0) != staysDown {
+				t.Errorf("with %d restarts, the book runs: %v; %+v", restarts, runs, got)
+			}
+		})
+	}
+}
