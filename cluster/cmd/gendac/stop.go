@@ -28,7 +28,8 @@ func stopCommand() *cobra.Command {
 		Short: "Stop a member gracefully",
 		Long: `stop gracefully stops the member that you ask, and waits until it has ended. If you give MEMBER and another member answers,
 nothing is stopped. A member without a data directory first waits until the others have all state. If that takes longer than
---wait, it keeps running, and the exit status is 4. --force skips the wait, and loses the state that only this member has.`,
+--wait, it keeps running, and the exit status is 4. The last request may outlast --wait by 2 s. --force skips the wait, and
+loses the state that only this member has.`,
 		Example: "  gendac stop\n  gendac stop c1 --admin 127.0.0.1:7402 --wait 1m\n  gendac stop --force",
 		Args:    named("MEMBER", cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
