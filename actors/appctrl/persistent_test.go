@@ -60,3 +60,24 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		})
 	}
 }
+
+func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
+	var w workers
+	onTree(t, supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })), func(t *testing.T, s *stage) {
+		s.tell(s.active(2))
+		s.system.Root.Send(s.system.NewLocalPID("tree/0"), time.Minute)
+		time.Sleep(time.Millisecond)
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID("tree"), "0")
+		if _, err := supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID("tree"), "0"); err == nil {
+			t.Error("the book has started beside its predecessor")
+		}
+		time.Sleep(2 * time.Minute)
+		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
+		time.Sleep(time.Second)
+		if slow := appctrl.Slow(s.system); len(slow) > 0 {
+			t.Errorf("the alarms are %v", slow)
+		}
+	})
+}

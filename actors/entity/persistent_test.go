@@ -3,6 +3,7 @@ package entity_test
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,4 +104,30 @@ func TestASupervisorInAnEntityThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Its next message starts an entity again, perhaps on another member, so nobody misses it.
+func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
+	var self atomic.Pointer[actor.PID]
+	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	props := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}},
+		actor.WithOnInit(func(c actor.Context) { self.Store(c.Self()) }))
+	runProps(t, props, entity.Config{Idle: time.Hour}, func(t *testing.T, s *site) {
+		_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.String(""))
+		actorstest.Sleep(time.Second)
+		books := self.Load()
+		s.system.Root.Send(s.system.NewLocalPID(books.GetId()+"/book"), wrapperspb.Int64(int64(2*time.Minute)))
+		actorstest.Sleep(time.Second)
+		go func() {
+			_ = supervisor.TerminateChild(actorstest.Context(t), s.system, books, "book")
+			_, _ = supervisor.RestartChild(actorstest.Context(t), s.system, books, "book")
+		}()
+		for _, want := range []int{1, 0} {
+			actorstest.Sleep(75 * time.Second)
+			if slow := app.SlowActors(s.system); len(slow) != want {
+				t.Errorf("the alarms are %v, want %d", slow, want)
+			}
+		}
+	})
 }

@@ -90,13 +90,17 @@ func (l *life) begin(ctx actor.Context) {
 	l.showIn(l.shownIn)
 }
 
-// showIn stores the incarnation in a place as soon as it has begun.
+// showIn lets those who post a stop find the incarnation in place. They read what begin sets, so an unborn one only remembers the place.
 func (l *life) showIn(place *atomic.Pointer[life]) {
 	l.shownIn = place
 	if place != nil && l.phase != unborn {
 		place.Store(l)
 	}
 }
+
+// IsAwaited reports whether whoever has spawned the actor was to be told of its start, and has not been. Package supervisor looks for this
+// method.
+func (l *life) IsAwaited() bool { return l.begun != nil && !l.isReady }
 
 // announce tells that the actor has started, once.
 func (l *life) announce() {

@@ -72,6 +72,7 @@ type shell struct {
 	persistent    sync.Map                 // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
 	nameWaits     map[uint64]*nameWait     // by gen
 	waitedForName map[string]time.Duration // by name, since the last spawn under it
+	waiter        waiter
 }
 
 // record is one incarnation of a child.
@@ -99,6 +100,7 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 		waitedForName: make(map[string]time.Duration),
 		timers:        make(map[uint64]func()),
 	}
+	h.waiter = waiterOf(ctx, &spec)
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
 	}
@@ -113,7 +115,10 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Perform: h.perform,
 		Futures: true,
 		Ready:   h.core.ready,
-		Stop:    func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
+		Stop: func(actor.Context) (event, bool) {
+			h.waiter.noteStop()
+			return halt{process.ErrShutdown}, true
+		},
 		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {
 			rec, ok := h.byPID[pid]
 			if !ok || h.startsAnew(ctx, rec) {
@@ -130,7 +135,7 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
-		noteSuccessor(ctx)
+		h.waiter.noteStart()
 		return boot{}, true
 	case *nameWait:
 		return h.lookForName(ctx, msg)
@@ -242,7 +247,6 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case tell:
 		h.tell(ctx, f)
 	case exit:
-		noteExit(ctx, f.reason)
 		process.Exit(ctx, f.reason)
 	}
 }
@@ -300,6 +304,10 @@ func (h *shell) pidOf(gen uint64) *actor.PID {
 }
 
 func (h *shell) tell(ctx actor.Context, f tell) {
+	if what := f.notice.What; what == GaveUp || what == ShutDown {
+		starter, isOurs := ctx.Actor().(interface{ IsAwaited() bool })
+		h.waiter.noteEnd(what, isOurs && starter.IsAwaited())
+	}
 	h.publish(ctx, f.notice, h.pidOf(f.gen))
 }
 

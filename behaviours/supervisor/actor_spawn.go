@@ -34,15 +34,6 @@ type nameWait struct {
 	isCancelled bool
 }
 
-// A nameHeldError says that a persistent actor has waited in vain for the name of holder.
-type nameHeldError struct{ holder bearer }
-
-func (e nameHeldError) Error() string {
-	return fmt.Sprintf("a persistent actor needs the name %s, which an abandoned one still has: %v", e.holder.name, actor.ErrNameExists)
-}
-
-func (nameHeldError) Unwrap() error { return actor.ErrNameExists }
-
 func (h *shell) spawn(ctx actor.Context, f spawn) {
 	if h.isPersistent(f.id) {
 		f.name = f.id
@@ -144,7 +135,7 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 	ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
-	w.lapse = noteLapse(ctx, bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name), false)
+	w.lapse = h.waiter.noteWait(bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name))
 	process.After(ctx, nameLookEvery, w)
 }
 
@@ -162,13 +153,12 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		err = w.spawn(ctx)
 	default:
 		process.After(ctx, nameLookEvery, w)
-		if time.Since(w.lapse.since) >= maxNameWait {
-			w.lapse.isOverdue.Store(true)
-		}
+		w.lapse.look()
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		return halt{&StartError{ID: w.rec.id, Reason: nameHeldError{holder}}}, true
+		held := fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", holder.name, err)
+		return halt{&StartError{ID: w.rec.id, Reason: held}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {

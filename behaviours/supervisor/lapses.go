@@ -1,16 +1,12 @@
 package supervisor
 
 import (
-	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A supervisor ends if its persistent child cannot get its name. The actors above it may run on: a plain parent can ignore the end, and a
@@ -27,12 +23,10 @@ type Lapse struct {
 
 // Lapses returns the lapses of an actor system. A member raises an alarm for them; programs have no use for it.
 func Lapses(system *actor.ActorSystem) (all []Lapse) {
-	for key, value := range lapses.Range {
-		switch l := value.(*lapse); {
-		case !l.lasts():
-			lapses.CompareAndDelete(key, l)
-		case l.holder.system == system && l.isOverdue.Load():
-			all = append(all, Lapse{Supervisor: l.supervisor, Name: l.holder.name, Since: l.since, IsHeld: l.holder.lives()})
+	dropPastLapses()
+	for _, l := range lapsesOf(system) {
+		if l.lasts() && l.isOverdue.Load() {
+			all = append(all, Lapse{Supervisor: l.waiter.pid, Name: l.holder.name, Since: l.since, IsHeld: l.holder.lives()})
 		}
 	}
 	return all
@@ -41,24 +35,71 @@ func Lapses(system *actor.ActorSystem) (all []Lapse) {
 // lapses has the latest *lapse of each holder.
 var lapses sync.Map
 
-// A lapse is the wait for one name. It outlasts the supervisors that wait, since a parent may end each of them before maxNameWait.
-type lapse struct {
-	supervisor *actor.PID
-	holder     bearer   // the abandoned actor
-	ancestors  []bearer // the actors above the supervisor, its parent last
-	since      time.Time
-	isOverdue  atomic.Bool // a supervisor has failed, or has still been waiting after maxNameWait
-	hasFailed  atomic.Bool // the supervisor has failed, and no successor has started
+func lapsesOf(system *actor.ActorSystem) (all []*lapse) {
+	for _, value := range lapses.Range {
+		if l := value.(*lapse); l.holder.system == system {
+			all = append(all, l)
+		}
+	}
+	return all
 }
 
-// lasts is false when the whole tree has ended. It is also false when the name is free, and no parent is left that has yet to start a
-// successor.
+// lapseIsKept is how long a lapse is remembered after the last look at its name. The name may come free while a start that has timed out
+// is being stopped, and the supervisor gives up only after that stop.
+const lapseIsKept = time.Minute
+
+func dropPastLapses() {
+	for key, value := range lapses.Range {
+		l := value.(*lapse)
+		if !l.lasts() && time.Since(*l.looked.Load()) > lapseIsKept && lapses.CompareAndDelete(key, l) {
+			l.release()
+		}
+	}
+}
+
+// A lapse is the wait for one name. It outlasts the supervisors that wait, since a parent may end each of them before maxNameWait.
+type lapse struct {
+	waiter    waiter   // the supervisor that waits, or the highest one that has given up
+	holder    bearer   // the abandoned actor
+	ancestors []bearer // the actors above the waiter, its parent last
+	since     time.Time
+	looked    atomic.Pointer[time.Time] // when a supervisor last looked at the name
+	isOverdue atomic.Bool               // a supervisor has given up, or has still been waiting after maxNameWait
+	isMissed  atomic.Bool               // the waiter has given up, and nobody has replaced or stopped it
+	release   func()                    // ends watchStops, if that has begun
+}
+
+// lasts reports whether the persistent actor is down, and still wanted.
 func (l *lapse) lasts() bool {
 	if len(l.ancestors) == 0 {
-		return l.holder.lives()
+		return l.isMissed.Load() || l.holder.lives()
 	}
-	awaitsParent := l.hasFailed.Load() && l.ancestors[len(l.ancestors)-1].lives()
-	return awaitsParent || (l.holder.lives() && slices.ContainsFunc(l.ancestors, bearer.lives))
+	parentOwesSuccessor := l.isMissed.Load() && l.ancestors[len(l.ancestors)-1].lives()
+	treeNeedsName := l.holder.lives() && slices.ContainsFunc(l.ancestors, bearer.lives)
+	return parentOwesSuccessor || treeNeedsName
+}
+
+// look records that a supervisor has looked at the name.
+func (l *lapse) look() {
+	now := time.Now()
+	l.looked.Store(&now)
+	if now.Sub(l.since) >= maxNameWait {
+		l.isOverdue.Store(true)
+	}
+}
+
+// watchStops is for a waiter without a parent. Its owner stops it when the owner ends, and that stop becomes a dead letter.
+func (l *lapse) watchStops() {
+	events := l.holder.system.EventStream
+	stops := events.Subscribe(func(event any) {
+		if letter, is := event.(*actor.DeadLetterEvent); is && letter.PID.GetId() == l.waiter.pid.GetId() {
+			switch letter.Message.(type) {
+			case *actor.Stop, *actor.PoisonPill:
+				l.isMissed.Store(false)
+			}
+		}
+	})
+	l.release = func() { events.Unsubscribe(stops) }
 }
 
 // A bearer is the actor that had a name at one time. Its process is nil if the name was free.
@@ -78,55 +119,4 @@ func bearerOf(system *actor.ActorSystem, name string) bearer {
 
 func (b bearer) lives() bool { return b.process != nil && b == bearerOf(b.system, b.name) }
 
-// noteLapse records that the calling supervisor waits for the name of holder, or fails for want of it.
-func noteLapse(ctx actor.Context, holder bearer, hasFailed bool) *lapse {
-	Lapses(holder.system) // drops those that are over, which nothing else does without a member
-	l, id := &lapse{supervisor: ctx.Self(), holder: holder, since: time.Now()}, ctx.Self().GetId()
-	for i, c := range id {
-		if c != '/' {
-			continue
-		}
-		if above := bearerOf(holder.system, id[:i]); above.process != nil {
-			l.ancestors = append(l.ancestors, above)
-		}
-	}
-	isOverdue := hasFailed
-	if value, isKnown := lapses.Load(holder); isKnown {
-		former := value.(*lapse)
-		l.since, isOverdue = former.since, isOverdue || former.isOverdue.Load()
-	}
-	l.isOverdue.Store(isOverdue)
-	l.hasFailed.Store(hasFailed)
-	lapses.Store(holder, l)
-	return l
-}
-
-// noteExit takes a supervisor that ends. One whose child has a short Start may give up before maxNameWait.
-func noteExit(ctx actor.Context, reason error) {
-	if held, is := errors.AsType[nameHeldError](reason); is { // the reason may be that of a supervisor below
-		noteLapse(ctx, held.holder, true)
-	}
-	for _, value := range lapses.Range {
-		if l := value.(*lapse); l.supervisor == ctx.Self() && l.holder.lives() && process.EndingOf(reason) == process.Abnormal {
-			noteLapse(ctx, l.holder, true)
-		}
-	}
-}
-
-// noteSuccessor takes a supervisor that starts. One under another name is no successor, because its children have other journals.
-func noteSuccessor(ctx actor.Context) {
-	for _, value := range lapses.Range {
-		if l := value.(*lapse); l.holder.system == ctx.ActorSystem() && chosenName(l.supervisor) == chosenName(ctx.Self()) {
-			l.hasFailed.Store(false)
-		}
-	}
-}
-
-// chosenName returns an actor's name without the number that Spawn or SpawnPrefix has given it.
-func chosenName(pid *actor.PID) string {
-	id := pid.GetId()
-	if i := strings.LastIndexAny(id, "/$"); i >= 0 && id[i] == '$' {
-		return id[:i+1]
-	}
-	return id
-}
+func (b bearer) hasSuccessor() bool { return !b.lives() && bearerOf(b.system, b.name).process != nil }

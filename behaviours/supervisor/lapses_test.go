@@ -1,13 +1,17 @@
 package supervisor_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -41,14 +45,26 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 		tree       tree
 		afterwards bool // the lapse outlasts the hang
 	}{
-		"no parent":                  {itself, false},
+		"no parent":                  {itself, true},
 		"a plain parent":             {belowPlain, true},
 		"a supervisor":               {supervised(supervisor.Spec{}, 0), false},
 		"a short start":              {supervised(supervisor.Spec{}, 20*time.Second), false},
 		"a supervisor that gives up": {func(p *actor.Props) *actor.Props { return belowPlain(impatient(p)) }, true},
-		"the same name":              {respawning(func(c actor.Context, p *actor.Props, _ int) { _, _ = c.SpawnNamed(p, "books") }), false},
-		"no name":                    {respawning(func(c actor.Context, p *actor.Props, _ int) { c.Spawn(p) }), false},
-		"another name":               {respawning(func(c actor.Context, p *actor.Props, n int) { _, _ = c.SpawnNamed(p, fmt.Sprint(n)) }), true},
+		"a root that gives up":       {impatient, true},
+		"a short start that is given up": {
+			func(p *actor.Props) *actor.Props {
+				return belowPlain(supervised(supervisor.Spec{MaxRestarts: 2, Period: time.Hour}, 20*time.Second)(p))
+			}, true,
+		},
+		"a significant child": {
+			func(p *actor.Props) *actor.Props {
+				books := supervisor.Child{ID: "books", Props: p, Restart: supervisor.Temporary, Significant: true}
+				return belowPlain(supervisor.Props(supervisor.Spec{AutoShutdown: supervisor.AnySignificant, Children: []supervisor.Child{books}}))
+			}, true,
+		},
+		"the same name": {respawning(func(c actor.Context, p *actor.Props, _ int) { _, _ = c.SpawnNamed(p, "books") }), false},
+		"no name":       {respawning(func(c actor.Context, p *actor.Props, _ int) { c.Spawn(p) }), false},
+		"another name":  {respawning(func(c actor.Context, p *actor.Props, n int) { _, _ = c.SpawnNamed(p, fmt.Sprint(n)) }), true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -82,7 +98,7 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 					_ = supervisor.TerminateChild(actorstest.Context(t), system, above, "book")
 					_, _ = supervisor.RestartChild(actorstest.Context(t), system, above, "book")
 				}()
-				if name == "a short start" { // the first supervisor ends before it has waited long
+				if strings.HasPrefix(name, "a short start") { // the first supervisor ends before it has waited long
 					time.AfterFunc(10*time.Second, func() { system.Root.Stop(above) })
 				}
 				want(20*time.Second, false, false)
@@ -120,4 +136,197 @@ func TestALapseOfAChildWithAShortStartEndsIfItsSupervisorLives(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A ledger is a scene in which a supervisor's book is busy, and is restarted meanwhile.
+type ledger struct {
+	t      *testing.T
+	system *actor.ActorSystem
+	starts atomic.Int64
+}
+
+// books returns a supervisor of a book, and of children that start before it.
+func (l *ledger) books(before ...supervisor.Child) *actor.Props {
+	return supervisor.Props(supervisor.Spec{Children: append(before, supervisor.Child{ID: "book", Props: sleepyBook(&l.starts)})})
+}
+
+func (l *ledger) restartBusyBook(books *actor.PID, busy time.Duration) {
+	actorstest.Sleep(time.Second)
+	l.system.Root.Send(l.system.NewLocalPID(books.GetId()+"/book"), busy)
+	actorstest.Sleep(time.Millisecond)
+	go func() {
+		_ = supervisor.TerminateChild(actorstest.Context(l.t), l.system, books, "book")
+		_, _ = supervisor.RestartChild(actorstest.Context(l.t), l.system, books, "book")
+	}()
+}
+
+func (l *ledger) want(lasts bool) {
+	l.t.Helper()
+	actorstest.Sleep(5 * time.Minute)
+	if got := supervisor.Lapses(l.system); (len(got) > 0) != lasts {
+		l.t.Errorf("the lapses are %+v", got)
+	}
+}
+
+// slowToStop takes 20 s for its stop.
+func slowToStop() supervisor.Child {
+	return supervisor.Child{ID: "slow", Shutdown: time.Minute, Props: actor.PropsFromFunc(func(c actor.Context) {
+		if _, is := c.Message().(*actor.Stopping); is {
+			time.Sleep(20 * time.Second)
+		}
+	})}
+}
+
+func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
+	other := supervisor.Props(supervisor.Spec{})
+	for name, c := range map[string]struct {
+		do    func(l *ledger, books *actor.PID)
+		lasts bool
+	}{
+		"nothing":            {func(*ledger, *actor.PID) {}, true},
+		"a message":          {func(l *ledger, books *actor.PID) { l.system.Root.Send(books, "hello") }, true},
+		"a stop of another":  {func(l *ledger, _ *actor.PID) { l.system.Root.Stop(l.system.NewLocalPID("other")) }, true},
+		"another supervisor": {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(other) }, true},
+		"a successor":        {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(l.books()) }, false},
+		"Stop":               {func(l *ledger, books *actor.PID) { l.system.Root.Stop(books) }, false},
+		"StopFuture":         {func(l *ledger, books *actor.PID) { _ = l.system.Root.StopFuture(books).Wait() }, false},
+		"Poison":             {func(l *ledger, books *actor.PID) { l.system.Root.Poison(books) }, false},
+	} {
+		for way, spawn := range map[string]func(*ledger) *actor.PID{
+			"Spawn": func(l *ledger) *actor.PID { return l.system.Root.Spawn(l.books()) },
+			"guardian": func(l *ledger) *actor.PID {
+				return l.system.Root.Spawn(l.books().Configure(actor.WithGuardian(actor.DefaultSupervisorStrategy())))
+			},
+			"StartWait": func(l *ledger) *actor.PID {
+				books, _ := process.StartWait(actorstest.Context(l.t), l.system.Root, l.books(), "")
+				return books
+			},
+		} {
+			t.Run(way+", "+name, func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					l, subscribers := &ledger{t: t, system: system}, system.EventStream.Length()
+					books := spawn(l)
+					l.restartBusyBook(books, time.Minute)
+					l.want(true)
+					c.do(l, books)
+					l.want(c.lasts)
+					system.Root.Stop(books)
+					l.want(false)
+					if left := system.EventStream.Length() - subscribers; left != 0 {
+						t.Errorf("%d subscriptions are left", left)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestTheLapseOfARootEndsIfItIsStoppedWhileItGivesUp(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		books := system.Root.Spawn(l.books(slowToStop()))
+		l.restartBusyBook(books, time.Minute)
+		actorstest.Sleep(40 * time.Second)
+		system.Root.Stop(books)
+		l.want(false)
+	})
+}
+
+// The first root has left its book behind. The error of StartWait comes without a PID that its caller could stop.
+func TestARootThatFailsItsStartIsMissedUnlessStartWaitSaysSo(t *testing.T) {
+	for _, waits := range []bool{true, false} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			l := &ledger{t: t, system: system}
+			first, _ := system.Root.SpawnNamed(l.books(), "books")
+			actorstest.Sleep(time.Second)
+			system.Root.Send(system.NewLocalPID("books/book"), time.Minute)
+			actorstest.Sleep(time.Millisecond)
+			_ = system.Root.StopFuture(first).Wait()
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if !waits {
+				_, _ = system.Root.SpawnNamed(l.books(), "books")
+			} else if _, err := process.StartWait(ctx, system.Root, l.books(), "books"); !errors.Is(err, actor.ErrNameExists) {
+				t.Errorf("StartWait returns %v", err)
+			}
+			l.want(!waits)
+			system.Root.Stop(first)
+		})
+	}
+}
+
+// The lower supervisor is stopped while it waits, and the upper one gives up. The name comes free at any time around that.
+func TestALapseOutlastsTheSlowEndOfItsSupervisors(t *testing.T) {
+	for busy := 10 * time.Second; busy < 2*time.Minute; busy += 5 * time.Second {
+		for name, shape := range map[string]func(*ledger) []supervisor.Child{
+			"the lower one is slow": func(l *ledger) []supervisor.Child {
+				return []supervisor.Child{{ID: "books", Props: l.books(slowToStop()), Type: supervisor.Supervisor, Start: 4 * time.Second}}
+			},
+			"the upper one is slow": func(l *ledger) []supervisor.Child {
+				return []supervisor.Child{slowToStop(), {ID: "books", Props: l.books(), Type: supervisor.Supervisor, Start: 4 * time.Second}}
+			},
+		} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: 1, Period: time.Hour, Children: shape(l)}), "top")
+				actorstest.Sleep(time.Second)
+				system.Root.Send(system.NewLocalPID("top/books/book"), busy)
+				actorstest.Sleep(time.Millisecond)
+				system.Root.Stop(system.NewLocalPID("top/books"))
+				for range 300 {
+					actorstest.Sleep(time.Second)
+					supervisor.Lapses(system) // as a member does
+				}
+				_, runs := system.ProcessRegistry.GetLocal("top/books/book")
+				if got := supervisor.Lapses(system); runs == (len(got) > 0) {
+					t.Errorf("%s, busy for %v: the book runs: %v; %+v", name, busy, runs, got)
+				}
+				system.Root.Stop(top)
+				l.want(false)
+			})
+		}
+	}
+}
+
+// The upper supervisor gives up for another child, and is slow to reach the lower one, which gives up meanwhile.
+func TestALapseStaysWithTheHighestSupervisorThatHasGivenUp(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
+			{ID: "books", Props: l.books()}, slowToStop(), {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
+		}}), "top")
+		l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
+		actorstest.Sleep(20 * time.Second)
+		system.Root.Stop(system.NewLocalPID("top/x"))
+		l.want(true)
+		system.Root.Stop(top)
+		l.want(false)
+	})
+}
+
+func TestAnOrderlyShutdownDuringAWaitIsNoLapse(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		_, _ = system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{AutoShutdown: supervisor.AnySignificant, Children: []supervisor.Child{
+			{ID: "books", Props: l.books()},
+			{ID: "job", Props: actor.PropsFromFunc(func(actor.Context) {}), Restart: supervisor.Temporary, Significant: true},
+		}}), "top")
+		l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
+		actorstest.Sleep(10 * time.Second)
+		system.Root.Stop(system.NewLocalPID("top/job"))
+		l.want(false)
+	})
+}
+
+func TestASupervisorThatGivesUpAfterTheWaitLeavesNoLapse(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		_, _ = system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
+			{ID: "books", Props: l.books()}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
+		}}), "top")
+		l.restartBusyBook(system.NewLocalPID("top/books"), 10*time.Second)
+		actorstest.Sleep(20 * time.Second)
+		system.Root.Stop(system.NewLocalPID("top/x"))
+		l.want(false)
+	})
 }
