@@ -41,6 +41,9 @@ func (u *unit) adopt(c actor.Context) {
 	_, answerer := e.actor.(process.Answerer)
 	e.plain = !process.KnowsCalls(e.actor)
 	e.wantsCast = !e.plain && !answerer
+	if machine, is := e.actor.(interface{ StartsOnDemand() }); is {
+		machine.StartsOnDemand()
+	}
 	c.Set((*extension)(e))
 }
 

@@ -28,9 +28,6 @@ func (u *unit) decorate(next actor.ContextDecoratorFunc) actor.ContextDecoratorF
 	}
 }
 
-// StartsOnDemand tells package supervisor that nobody misses this actor after its end.
-func (*actorContext[Future]) StartsOnDemand() {}
-
 // Receive implements actor.Context. Every call to the PID comes this way, also one that a behaviour has made of a RequestFuture.
 func (c *actorContext[Future]) Receive(envelope *actor.MessageEnvelope) {
 	if call, is := envelope.Message.(*process.Request); is && c.entity.current == nil {

@@ -112,7 +112,10 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	props := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}},
-		actor.WithOnInit(func(c actor.Context) { self.Store(c.Self()) }))
+		actor.WithOnInit(func(c actor.Context) { self.Store(c.Self()) }),
+		actor.WithContextDecorator(func(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {
+			return func(c actor.Context) actor.Context { return struct{ actor.Context }{next(c)} }
+		}))
 	runProps(t, props, entity.Config{Idle: time.Hour}, func(t *testing.T, s *site) {
 		_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.String(""))
 		actorstest.Sleep(time.Second)

@@ -100,7 +100,7 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 		waitedForName: make(map[string]time.Duration),
 		timers:        make(map[uint64]func()),
 	}
-	h.waiter = waiterOf(ctx, &spec)
+	h.waiter = waiter{system: ctx.ActorSystem(), pid: ctx.Self(), spec: &h.spec}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
 	}
@@ -115,8 +115,8 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Perform: h.perform,
 		Futures: true,
 		Ready:   h.core.ready,
-		Stop: func(actor.Context) (event, bool) {
-			h.waiter.noteStop()
+		Stop: func(ctx actor.Context) (event, bool) {
+			noteStop(ctx.ActorSystem(), ctx.Self().GetId())
 			return halt{process.ErrShutdown}, true
 		},
 		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {
@@ -305,8 +305,7 @@ func (h *shell) pidOf(gen uint64) *actor.PID {
 
 func (h *shell) tell(ctx actor.Context, f tell) {
 	if what := f.notice.What; what == GaveUp || what == ShutDown {
-		starter, isOurs := ctx.Actor().(interface{ IsAwaited() bool })
-		h.waiter.noteEnd(what, isOurs && starter.IsAwaited())
+		h.waiter.noteEnd(ctx.Actor(), what)
 	}
 	h.publish(ctx, f.notice, h.pidOf(f.gen))
 }

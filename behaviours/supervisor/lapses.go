@@ -88,7 +88,8 @@ func (l *lapse) look() {
 	}
 }
 
-// watchStops is for a waiter without a parent. Its owner stops it when the owner ends, and that stop becomes a dead letter.
+// watchStops does what noteStop does for a waiter that has ended, whose stop becomes a dead letter. Only so does the owner of a supervisor
+// without a parent show its own end.
 func (l *lapse) watchStops() {
 	events := l.holder.system.EventStream
 	stops := events.Subscribe(func(event any) {

@@ -178,7 +178,13 @@ func slowToStop() supervisor.Child {
 }
 
 func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
-	other := supervisor.Props(supervisor.Spec{})
+	other := supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{{ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})}}})
+	endOther := func(suffix string) func(*ledger, *actor.PID) {
+		return func(l *ledger, _ *actor.PID) {
+			_, _ = process.StartWait(actorstest.Context(l.t), l.system.Root, other, "other")
+			l.system.Root.Stop(l.system.NewLocalPID("other" + suffix))
+		}
+	}
 	for name, c := range map[string]struct {
 		do    func(l *ledger, books *actor.PID)
 		lasts bool
@@ -187,6 +193,8 @@ func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
 		"a message":          {func(l *ledger, books *actor.PID) { l.system.Root.Send(books, "hello") }, true},
 		"a stop of another":  {func(l *ledger, _ *actor.PID) { l.system.Root.Stop(l.system.NewLocalPID("other")) }, true},
 		"another supervisor": {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(other) }, true},
+		"another is stopped": {endOther(""), true},
+		"another gives up":   {endOther("/x"), true},
 		"a successor":        {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(l.books()) }, false},
 		"Stop":               {func(l *ledger, books *actor.PID) { l.system.Root.Stop(books) }, false},
 		"StopFuture":         {func(l *ledger, books *actor.PID) { _ = l.system.Root.StopFuture(books).Wait() }, false},
@@ -329,4 +337,67 @@ func TestASupervisorThatGivesUpAfterTheWaitLeavesNoLapse(t *testing.T) {
 		system.Root.Stop(system.NewLocalPID("top/x"))
 		l.want(false)
 	})
+}
+
+func TestASupervisorWhoseFailureStartChildReturnsIsNotMissed(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		top, _ := supervisor.StartWait(ctx, system.Root, supervisor.Spec{}, "top")
+		books := supervisor.Child{ID: "books", Props: l.books(), Restart: supervisor.Temporary}
+		_, _ = supervisor.StartChild(ctx, system, top, books)
+		system.Root.Send(system.NewLocalPID("top/books/book"), 2*time.Minute)
+		actorstest.Sleep(time.Millisecond)
+		_ = supervisor.TerminateChild(ctx, system, top, "books")
+		if _, err := supervisor.StartChild(ctx, system, top, books); !errors.Is(err, actor.ErrNameExists) {
+			t.Errorf("StartChild returns %v", err)
+		}
+		l.want(false)
+		system.Root.Stop(top)
+	})
+}
+
+func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
+	type removal = func(ctx context.Context, system *actor.ActorSystem, top, books *actor.PID) error
+	terminate := func(ctx context.Context, system *actor.ActorSystem, top, _ *actor.PID) error {
+		return supervisor.TerminateChild(ctx, system, top, "books")
+	}
+	remove := func(ctx context.Context, system *actor.ActorSystem, top, _ *actor.PID) error {
+		return supervisor.DeleteChild(ctx, system, top, "books")
+	}
+	stop := func(_ context.Context, system *actor.ActorSystem, _, books *actor.PID) error {
+		return system.Root.StopFuture(books).Wait()
+	}
+	for name, c := range map[string]struct {
+		strategy supervisor.Strategy
+		restart  supervisor.Restart
+		remove   removal
+	}{
+		"TerminateChild": {supervisor.OneForOne, supervisor.Permanent, terminate},
+		"TerminatePID":   {supervisor.SimpleOneForOne, supervisor.Permanent, supervisor.TerminatePID},
+		"DeleteChild":    {supervisor.OneForOne, supervisor.Temporary, remove},
+		"Stop":           {supervisor.OneForOne, supervisor.Temporary, stop},
+	} {
+		t.Run(name, func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				top, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{
+					Strategy: c.strategy, Backoff: supervisor.Backoff{Min: time.Hour, Max: time.Hour},
+					Children: []supervisor.Child{{ID: "books", Props: l.books(), Restart: c.restart}},
+				}, "top")
+				defer system.Root.Stop(top)
+				books := system.NewLocalPID("top/books")
+				if c.strategy == supervisor.SimpleOneForOne {
+					books, _ = supervisor.StartOne(actorstest.Context(t), system, top, nil)
+				}
+				l.restartBusyBook(books, time.Minute)
+				l.want(true)
+				if err := c.remove(actorstest.Context(t), system, top, books); err != nil && !errors.Is(err, supervisor.ErrNotFound) {
+					t.Error(err)
+				}
+				l.want(false)
+			})
+		})
+	}
 }

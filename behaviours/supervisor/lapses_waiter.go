@@ -13,13 +13,6 @@ type waiter struct {
 	system *actor.ActorSystem
 	pid    *actor.PID
 	spec   *Spec
-	// isOnDemand is true for an entity. The next message starts it again, perhaps on another member.
-	isOnDemand bool
-}
-
-func waiterOf(ctx actor.Context, spec *Spec) waiter {
-	_, isOnDemand := ctx.(interface{ StartsOnDemand() })
-	return waiter{system: ctx.ActorSystem(), pid: ctx.Self(), spec: spec, isOnDemand: isOnDemand}
 }
 
 // place is the same for a supervisor and its successor. One under another name is no successor, because its children have other journals.
@@ -55,39 +48,49 @@ func (w waiter) ancestors() (all []bearer) {
 // noteWait records that the supervisor begins to wait for the name of holder.
 func (w waiter) noteWait(holder bearer) *lapse {
 	dropPastLapses() // nothing else does without a member
-	return w.enter(holder, false, false)
+	return w.enter(holder, waiting)
 }
 
+// A plight is how a supervisor stands to a name that it lacks.
+type plight int
+
+const (
+	waiting     plight = iota
+	missed             // it has given up, and needs a successor
+	lookedAfter        // it has given up, and whoever starts it takes that up
+)
+
 // noteEnd takes a supervisor that begins to end by itself. It takes over the lapses below it, since its parent now owes the successor. A
-// shutdown with significant children is no failure, so it takes over only those whose waiter has given up. isAwaited says that StartWait
-// will return the failure, and no PID.
-func (w waiter) noteEnd(what What, isAwaited bool) {
+// shutdown with significant children is no failure, so it takes over only those whose waiter is missed.
+func (w waiter) noteEnd(self actor.Actor, what What) {
+	now := missed
+	if a, is := self.(interface{ IsLookedAfter() bool }); is && a.IsLookedAfter() {
+		now = lookedAfter
+	}
 	dropPastLapses()
 	for _, l := range lapsesOf(w.system) {
 		isDownBelow := w.isAbove(l.holder.name) && !l.holder.hasSuccessor()
 		if isDownBelow && (what == GaveUp || l.isMissed.Load()) {
-			w.enter(l.holder, true, isAwaited)
+			w.enter(l.holder, now)
 		}
 	}
 }
 
-// enter replaces the lapse of holder with one of this supervisor, unless a supervisor above it has given up.
-func (w waiter) enter(holder bearer, hasGivenUp, isAwaited bool) *lapse {
+// enter replaces the lapse of holder with one of this supervisor, unless a supervisor above it is missed.
+func (w waiter) enter(holder bearer, now plight) *lapse {
 	l := &lapse{waiter: w, holder: holder, ancestors: w.ancestors(), since: time.Now(), release: func() {}}
-	l.isOverdue.Store(hasGivenUp)
+	isOverdue := now != waiting
 	if value, isKnown := lapses.Load(holder); isKnown {
 		former := value.(*lapse)
 		if former.isMissed.Load() && former.waiter.isAbove(w.pid.GetId()) {
 			return former
 		}
-		l.since = former.since
-		l.isOverdue.Store(hasGivenUp || former.isOverdue.Load())
+		l.since, isOverdue = former.since, isOverdue || former.isOverdue.Load()
 	}
+	l.isOverdue.Store(isOverdue)
 	l.look()
-	isRoot := len(l.ancestors) == 0
-	needsNoSuccessor := isRoot && (isAwaited || w.isOnDemand)
-	l.isMissed.Store(hasGivenUp && !needsNoSuccessor)
-	if isRoot && l.isMissed.Load() {
+	if now == missed {
+		l.isMissed.Store(true)
 		l.watchStops()
 	}
 	if former, isKnown := lapses.Swap(holder, l); isKnown {
@@ -105,10 +108,10 @@ func (w waiter) noteStart() {
 	}
 }
 
-// noteStop takes a supervisor that is told to stop. One that has given up may still be stopping its children, so watchStops sees nothing.
-func (w waiter) noteStop() {
-	for _, l := range lapsesOf(w.system) {
-		if l.waiter.pid == w.pid && len(l.ancestors) == 0 {
+// noteStop takes the name of an actor that somebody wants stopped. If that is a supervisor that has given up, it needs no successor.
+func noteStop(system *actor.ActorSystem, name string) {
+	for _, l := range lapsesOf(system) {
+		if l.waiter.pid.GetId() == name {
 			l.isMissed.Store(false)
 		}
 	}
