@@ -56,8 +56,8 @@ type plight int
 
 const (
 	waiting     plight = iota
-	missed             // it has given up, and needs a successor
-	lookedAfter        // it has given up, and whoever starts it takes that up
+	missed             // the supervisor has given up, and needs a successor
+	lookedAfter        // the supervisor has given up, and whoever starts it deals with that
 )
 
 // noteEnd takes a supervisor that begins to end by itself. It takes over the lapses below it, since its parent now owes the successor. A
