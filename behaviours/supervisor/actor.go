@@ -115,8 +115,8 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Perform: h.perform,
 		Futures: true,
 		Ready:   h.core.ready,
-		Stop: func(ctx actor.Context) (event, bool) {
-			noteStop(ctx.ActorSystem(), ctx.Self().GetId())
+		Stop: func(actor.Context) (event, bool) {
+			h.waiter.noteStop()
 			return halt{process.ErrShutdown}, true
 		},
 		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {

@@ -114,18 +114,17 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 		return cmd, true
 	case terminateChild:
 		cmd.asker = ask
-		noteStop(ctx.ActorSystem(), ctx.Self().GetId()+"/"+cmd.id)
+		h.waiter.noteRemoval(ctx.Self().GetId() + "/" + cmd.id)
 		return cmd, true
 	case deleteChild:
 		cmd.asker = ask
-		noteStop(ctx.ActorSystem(), ctx.Self().GetId()+"/"+cmd.id)
 		return cmd, true
 	case launch:
 		cmd.asker, cmd.at = ask, time.Now()
 		return cmd, true
 	case terminatePID:
 		cmd.asker = ask
-		noteStop(ctx.ActorSystem(), cmd.text)
+		h.waiter.noteRemoval(cmd.text)
 		h.identify(ctx, &cmd)
 		return cmd, true
 	case asked:

@@ -88,8 +88,8 @@ func (l *lapse) look() {
 	}
 }
 
-// watchStops does what noteStop does for a waiter that has ended, whose stop becomes a dead letter. Only so does the owner of a supervisor
-// without a parent show its own end.
+// watchStops lets a stop of the waiter after its end, which becomes a dead letter, say that it needs no successor. The owner of a root
+// has no other way to say so.
 func (l *lapse) watchStops() {
 	events := l.holder.system.EventStream
 	stops := events.Subscribe(func(event any) {

@@ -339,22 +339,47 @@ func TestASupervisorThatGivesUpAfterTheWaitLeavesNoLapse(t *testing.T) {
 	})
 }
 
-func TestASupervisorWhoseFailureStartChildReturnsIsNotMissed(t *testing.T) {
+// The second supervisor gives up during its start, and the name comes free in the back-off after that.
+func TestALapseLastsThroughABackOff(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-		defer cancel()
-		top, _ := supervisor.StartWait(ctx, system.Root, supervisor.Spec{}, "top")
-		books := supervisor.Child{ID: "books", Props: l.books(), Restart: supervisor.Temporary}
-		_, _ = supervisor.StartChild(ctx, system, top, books)
-		system.Root.Send(system.NewLocalPID("top/books/book"), 2*time.Minute)
-		actorstest.Sleep(time.Millisecond)
-		_ = supervisor.TerminateChild(ctx, system, top, "books")
-		if _, err := supervisor.StartChild(ctx, system, top, books); !errors.Is(err, actor.ErrNameExists) {
-			t.Errorf("StartChild returns %v", err)
+		top, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{
+			MaxRestarts: 5, Period: time.Hour, Backoff: supervisor.Backoff{Min: 4 * time.Minute, Max: 4 * time.Minute},
+			Children: []supervisor.Child{{ID: "books", Props: l.books()}},
+		}, "top")
+		defer system.Root.Stop(top)
+		books := system.NewLocalPID("top/books")
+		l.restartBusyBook(books, 6*time.Minute)
+		actorstest.Sleep(2 * time.Minute)
+		other, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{
+			Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{{ID: "books", Props: l.books()}},
+		}, "other")
+		defer system.Root.Stop(other)
+		actorstest.Sleep(5 * time.Minute)
+		_ = supervisor.TerminatePID(actorstest.Context(t), system, other, books)
+		if err := supervisor.DeleteChild(actorstest.Context(t), system, top, "books"); !errors.Is(err, supervisor.ErrRestarting) {
+			t.Errorf("DeleteChild returns %v", err)
+		}
+		if got := supervisor.Lapses(system); len(got) != 1 || got[0].IsHeld {
+			t.Errorf("in the back-off: %+v", got)
 		}
 		l.want(false)
-		system.Root.Stop(top)
+	})
+}
+
+// A sibling fails while the supervisor that has given up stops its children.
+func TestALapseOutlastsARestartThatDropsItsSupervisor(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, Children: []supervisor.Child{
+			{ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
+			{ID: "books", Props: l.books(slowToStop()), Type: supervisor.Supervisor, Restart: supervisor.Temporary},
+		}}), "top")
+		defer system.Root.Stop(top)
+		l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
+		actorstest.Sleep(40 * time.Second)
+		system.Root.Stop(system.NewLocalPID("top/x"))
+		l.want(true)
 	})
 }
 
@@ -362,9 +387,6 @@ func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
 	type removal = func(ctx context.Context, system *actor.ActorSystem, top, books *actor.PID) error
 	terminate := func(ctx context.Context, system *actor.ActorSystem, top, _ *actor.PID) error {
 		return supervisor.TerminateChild(ctx, system, top, "books")
-	}
-	remove := func(ctx context.Context, system *actor.ActorSystem, top, _ *actor.PID) error {
-		return supervisor.DeleteChild(ctx, system, top, "books")
 	}
 	stop := func(_ context.Context, system *actor.ActorSystem, _, books *actor.PID) error {
 		return system.Root.StopFuture(books).Wait()
@@ -374,10 +396,10 @@ func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
 		restart  supervisor.Restart
 		remove   removal
 	}{
-		"TerminateChild": {supervisor.OneForOne, supervisor.Permanent, terminate},
-		"TerminatePID":   {supervisor.SimpleOneForOne, supervisor.Permanent, supervisor.TerminatePID},
-		"DeleteChild":    {supervisor.OneForOne, supervisor.Temporary, remove},
-		"Stop":           {supervisor.OneForOne, supervisor.Temporary, stop},
+		"TerminateChild":    {supervisor.OneForOne, supervisor.Permanent, terminate},
+		"TerminatePID":      {supervisor.SimpleOneForOne, supervisor.Permanent, supervisor.TerminatePID},
+		"a temporary child": {supervisor.OneForOne, supervisor.Temporary, terminate},
+		"Stop":              {supervisor.OneForOne, supervisor.Temporary, stop},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {

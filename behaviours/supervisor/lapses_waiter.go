@@ -32,6 +32,8 @@ func (w waiter) place() string {
 
 func (w waiter) isAbove(name string) bool { return strings.HasPrefix(name, w.pid.GetId()+"/") }
 
+func (w waiter) isRoot() bool { return len(w.ancestors()) == 0 }
+
 func (w waiter) ancestors() (all []bearer) {
 	id := w.pid.GetId()
 	for i, c := range id {
@@ -57,14 +59,14 @@ type plight int
 const (
 	waiting     plight = iota
 	missed             // the supervisor has given up, and needs a successor
-	lookedAfter        // the supervisor has given up, and whoever starts it deals with that
+	lookedAfter        // a root has given up, and whoever starts it deals with that
 )
 
 // noteEnd takes a supervisor that begins to end by itself. It takes over the lapses below it, since its parent now owes the successor. A
 // shutdown with significant children is no failure, so it takes over only those whose waiter is missed.
 func (w waiter) noteEnd(self actor.Actor, what What) {
 	now := missed
-	if a, is := self.(interface{ IsLookedAfter() bool }); is && a.IsLookedAfter() {
+	if a, is := self.(interface{ IsLookedAfter() bool }); is && a.IsLookedAfter() && w.isRoot() {
 		now = lookedAfter
 	}
 	dropPastLapses()
@@ -108,10 +110,20 @@ func (w waiter) noteStart() {
 	}
 }
 
-// noteStop takes the name of an actor that somebody wants stopped. If that is a supervisor that has given up, it needs no successor.
-func noteStop(system *actor.ActorSystem, name string) {
-	for _, l := range lapsesOf(system) {
-		if l.waiter.pid.GetId() == name {
+// noteStop takes a supervisor that is told to stop, perhaps after it has given up. Below a parent, that stop may be part of a restart
+// that drops it, and not the user's wish.
+func (w waiter) noteStop() {
+	for _, l := range lapsesOf(w.system) {
+		if l.waiter.pid == w.pid && w.isRoot() {
+			l.isMissed.Store(false)
+		}
+	}
+}
+
+// noteRemoval takes the name of a child that the supervisor is asked to terminate. If that has given up, it needs no successor.
+func (w waiter) noteRemoval(name string) {
+	for _, l := range lapsesOf(w.system) {
+		if l.waiter.pid.GetId() == name && w.isAbove(name) {
 			l.isMissed.Store(false)
 		}
 	}
