@@ -357,6 +357,7 @@ func TestALapseLastsThroughABackOff(t *testing.T) {
 		defer system.Root.Stop(other)
 		actorstest.Sleep(5 * time.Minute)
 		_ = supervisor.TerminatePID(actorstest.Context(t), system, other, books)
+		_ = supervisor.TerminateChild(actorstest.Context(t), system, top, "other")
 		if err := supervisor.DeleteChild(actorstest.Context(t), system, top, "books"); !errors.Is(err, supervisor.ErrRestarting) {
 			t.Errorf("DeleteChild returns %v", err)
 		}
