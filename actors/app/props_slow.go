@@ -11,8 +11,8 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// SlowActors returns the routers that have been ending for 10 s, and the persistent actors that a supervisor has given up on. One that is
-// in no tree of Props has no Instance. A member raises the alarm actor-slow for them; programs have no use for it.
+// SlowActors returns the routers that have been ending for 10 s, and the persistent actors that are down for lack of their names. One that
+// is in no tree of Props has no Instance. A member raises the alarm actor-slow for them; programs have no use for it.
 func SlowActors(system *actor.ActorSystem) (slow []Hang) {
 	add := func(pid *actor.PID, since time.Time, why string) {
 		switch g := guardBehind(pid); {
@@ -23,7 +23,10 @@ func SlowActors(system *actor.ActorSystem) (slow []Hang) {
 		}
 	}
 	for _, lapse := range supervisor.Lapses(system) {
-		why := "although its predecessor has ended; its supervisor has not come back"
+		if g := guardBehind(lapse.Supervisor); g != nil && g.tree.stopping.Load() {
+			supervisor.DismissLapses(system, lapse.Name)
+		}
+		why := "although its predecessor has ended"
 		if lapse.IsHeld {
 			why = "because its predecessor still hangs"
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/health"
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 type (
@@ -200,6 +201,7 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 }
 
 func (i *instance) stop() (handover []byte, err error) {
+	defer supervisor.DismissStoppedRoots(i.ctx.System())()
 	i.entered = false
 	i.watch.End()
 	i.ctx.Wait()

@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
@@ -80,4 +81,75 @@ func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
 			t.Errorf("the alarms are %v", slow)
 		}
 	})
+}
+
+// A rooted application spawns a tree on Root, and stops it when it leaves the active role.
+type rooted struct {
+	props *actor.Props
+	root  *actor.PID
+}
+
+func (r *rooted) Start(ctx *app.Context, s app.Start) (err error) {
+	if s.Role == app.Active {
+		r.root, err = ctx.System().Root.SpawnNamed(r.props, "tree")
+	}
+	return err
+}
+
+func (r *rooted) Receive(*app.Context, any) {}
+
+func (r *rooted) Stop(ctx *app.Context) ([]byte, error) { return nil, r.Demote(ctx) }
+
+func (r *rooted) Demote(ctx *app.Context) error {
+	if root := r.root; root != nil {
+		r.root = nil
+		return ctx.System().Root.StopFuture(root).Wait()
+	}
+	return nil
+}
+
+func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
+	books := func() *actor.Props {
+		return supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&workers{}} }))
+	}
+	endingWithBooks := func() *actor.Props {
+		return actor.PropsFromFunc(func(c actor.Context) {
+			switch c.Message().(type) {
+			case *actor.Started:
+				_, _ = c.SpawnNamed(books(), "0")
+			case *actor.Terminated:
+				c.Stop(c.Self())
+			}
+		})
+	}
+	for name, c := range map[string]struct {
+		app    func() app.App
+		isLoud bool // the application fails, and starts again
+	}{
+		"a root that runs on": {app: func() app.App { return &rooted{props: plainParent(books())} }},
+		"a root that ends":    {app: func() app.App { return &rooted{props: endingWithBooks()} }},
+		"a top that runs on":  {app: app.Props("tree", plainParent(books()))},
+		"a top that ends":     {app: app.Props("tree", endingWithBooks()), isLoud: true},
+	} {
+		for _, next := range []appctrl.Want{appctrl.Absent, appctrl.Standby} {
+			onStage(t, func(*stage) app.App { return c.app() }, func(t *testing.T, s *stage) {
+				s.tell(s.active(2))
+				s.system.Root.Send(s.system.NewLocalPID("tree/0/0"), 40*time.Second)
+				time.Sleep(time.Millisecond)
+				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+				defer cancel()
+				_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID("tree/0"), "0")
+				_, _ = supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID("tree/0"), "0")
+				time.Sleep(2 * time.Minute)
+				if slow := appctrl.Slow(s.system); (len(slow) == 0) != c.isLoud {
+					t.Errorf("%s: the alarms are %v", name, slow)
+				}
+				s.tell(appctrl.Goal{Want: next, Epoch: 3})
+				time.Sleep(2 * time.Second)
+				if slow, left := appctrl.Slow(s.system), supervisor.Lapses(s.system); len(slow)+len(left) > 0 {
+					t.Errorf("%s, %v: the alarms are %v, and the lapses %v", name, next, slow, left)
+				}
+			})
+		}
+	}
 }

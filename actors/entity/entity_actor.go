@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // This file has what stands between protoactor and the actor of an entity.
@@ -41,9 +42,6 @@ func (u *unit) adopt(c actor.Context) {
 	_, answerer := e.actor.(process.Answerer)
 	e.plain = !process.KnowsCalls(e.actor)
 	e.wantsCast = !e.plain && !answerer
-	if machine, is := e.actor.(interface{ StartsOnDemand() }); is {
-		machine.StartsOnDemand()
-	}
 	c.Set((*extension)(e))
 }
 
@@ -99,6 +97,8 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 		e.ending(next, c, envelope)
 		return
 	case *actor.Stopped:
+		// The next message starts the entity again, perhaps on another member.
+		supervisor.DismissLapses(c.ActorSystem(), e.pid.GetId())
 		if !e.plain { // its last callback has run, and the next message tells its callers that it has ended
 			e.end()
 		}

@@ -81,8 +81,8 @@ func TestASupervisorInAnEntityThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		}
 	})
 	for idle, alarms := range map[time.Duration][]string{
-		time.Hour:        {"still hangs", "still hangs", "has not come back"},
-		90 * time.Second: {"still hangs", "", ""},
+		time.Hour:        {"still hangs", "still hangs", "has ended"},
+		90 * time.Second: {"still hangs", "still hangs", ""},
 	} {
 		runProps(t, props, entity.Config{Idle: idle}, func(t *testing.T, s *site) {
 			name, _ := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.String(""))
@@ -106,7 +106,7 @@ func TestASupervisorInAnEntityThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 	}
 }
 
-// Its next message starts an entity again, perhaps on another member, so nobody misses it.
+// Its next message starts an entity again, perhaps on another member, so it is not down.
 func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 	var self atomic.Pointer[actor.PID]
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}

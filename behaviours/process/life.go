@@ -35,7 +35,6 @@ type life struct {
 	drains  bool // the mailbox is ours and refuses what is left when the actor is gone
 
 	escalates bool // WithEscalation has marked this first incarnation; the mailbox remembers it for later ones
-	onDemand  bool // see StartsOnDemand
 	// isOver lets the parent read reason and isReady. It is false in an actor that was abandoned, and still runs.
 	isOver atomic.Bool
 
@@ -99,12 +98,8 @@ func (l *life) showIn(place *atomic.Pointer[life]) {
 	}
 }
 
-// StartsOnDemand marks an actor that the next message to it starts again, perhaps on another member. Package entity looks for this method.
-func (l *life) StartsOnDemand() { l.onDemand = true }
-
-// IsLookedAfter reports whether an end of the actor is taken up by whoever starts it: that still waits for the start, or starts it on
-// demand. Package supervisor looks for this method.
-func (l *life) IsLookedAfter() bool { return l.onDemand || (l.begun != nil && !l.isReady) }
+// IsStartAwaited reports whether StartWait or a supervisor still waits for the actor's start. Package supervisor looks for this method.
+func (l *life) IsStartAwaited() bool { return l.begun != nil && !l.isReady }
 
 // announce tells that the actor has started, once.
 func (l *life) announce() {

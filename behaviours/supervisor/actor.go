@@ -72,7 +72,10 @@ type shell struct {
 	persistent    sync.Map                 // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
 	nameWaits     map[uint64]*nameWait     // by gen
 	waitedForName map[string]time.Duration // by name, since the last spawn under it
-	waiter        waiter
+	lapses        *lapseTable
+	removals      map[process.From]string // the names of the children that unanswered commands terminate or delete
+	isRoot        bool                    // at its start: an abandoned supervisor may outlive its ancestors
+	isToldToStop  bool
 }
 
 // record is one incarnation of a child.
@@ -99,8 +102,10 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 		nameWaits:     make(map[uint64]*nameWait),
 		waitedForName: make(map[string]time.Duration),
 		timers:        make(map[uint64]func()),
+		lapses:        lapseTableOf(ctx.ActorSystem()),
+		removals:      make(map[process.From]string),
+		isRoot:        rootAbove(ctx.ActorSystem(), ctx.Self().GetId()) == "",
 	}
-	h.waiter = waiter{system: ctx.ActorSystem(), pid: ctx.Self(), spec: &h.spec}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
 	}
@@ -116,7 +121,7 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 		Futures: true,
 		Ready:   h.core.ready,
 		Stop: func(actor.Context) (event, bool) {
-			h.waiter.noteStop()
+			h.isToldToStop = true
 			return halt{process.ErrShutdown}, true
 		},
 		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {
@@ -135,7 +140,6 @@ func (h *shell) machine() process.Machine[core, event, effect] {
 func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
-		h.waiter.noteStart()
 		return boot{}, true
 	case *nameWait:
 		return h.lookForName(ctx, msg)
@@ -247,6 +251,7 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case tell:
 		h.tell(ctx, f)
 	case exit:
+		h.dismissIfUnwanted(ctx)
 		process.Exit(ctx, f.reason)
 	}
 }
@@ -266,6 +271,7 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 	if err != nil {
 		return err
 	}
+	h.lapses.noteSpawn(child.PID.GetId())
 	rec.child = child
 	h.current.put(rec.gen, rec)
 	h.byPID[child.PID] = rec
@@ -304,8 +310,8 @@ func (h *shell) pidOf(gen uint64) *actor.PID {
 }
 
 func (h *shell) tell(ctx actor.Context, f tell) {
-	if what := f.notice.What; what == GaveUp || what == ShutDown {
-		h.waiter.noteEnd(ctx.Actor(), what)
+	if f.notice.What == GaveUp {
+		h.lapses.noteGiveUp(ctx.Self().GetId())
 	}
 	h.publish(ctx, f.notice, h.pidOf(f.gen))
 }

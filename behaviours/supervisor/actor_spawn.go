@@ -30,7 +30,7 @@ type nameWait struct {
 	rec         *record // not yet among the current ones
 	name        string
 	spawn       func(actor.Context) error
-	lapse       *lapse
+	holder      bearer
 	isCancelled bool
 }
 
@@ -62,6 +62,9 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	system, self := ctx.ActorSystem(), ctx.Self()
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
+			if !h.isPersistent(rec.id) { // the panic may end the child or the supervisor before any wait
+				h.lapses.noteWait(self, bearerOf(system, self.GetId()+"/"+rec.id))
+			}
 			h.persistent.Store(rec.id, true)
 			rec.refused.Store(&asked)
 			system.Root.Send(self, misnamed{rec, why})
@@ -135,7 +138,8 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 	ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
-	w.lapse = h.waiter.noteWait(bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name))
+	w.holder = bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name)
+	h.lapses.noteWait(ctx.Self(), w.holder)
 	process.After(ctx, nameLookEvery, w)
 }
 
@@ -146,18 +150,17 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	}
 	h.waitedForName[w.name] += nameLookEvery
 	err := actor.ErrNameExists
-	switch holder := w.lapse.holder; {
+	switch {
 	case w.isCancelled:
-	case !holder.lives():
+	case !w.holder.lives():
 		delete(h.waitedForName, w.name)
 		err = w.spawn(ctx)
 	default:
 		process.After(ctx, nameLookEvery, w)
-		w.lapse.look()
 		if h.waitedForName[w.name] < maxNameWait {
 			return nil, false
 		}
-		held := fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", holder.name, err)
+		held := fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", w.holder.name, err)
 		return halt{&StartError{ID: w.rec.id, Reason: held}}, true
 	}
 	delete(h.nameWaits, w.rec.gen)
@@ -165,4 +168,14 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		w.rec.lose()
 	}
 	return unspawned{w.rec.of, err, time.Now()}, err != nil
+}
+
+// dismissIfUnwanted dismisses the lapses below a root that ends, if its owner has stopped it, or gets its failure from StartWait. Below a
+// parent, both may be part of a restart.
+func (h *shell) dismissIfUnwanted(ctx actor.Context) {
+	self, isBehaviour := ctx.Actor().(interface{ IsStartAwaited() bool })
+	isKnownToOwner := h.isToldToStop || (isBehaviour && self.IsStartAwaited())
+	if h.isRoot && isKnownToOwner {
+		h.lapses.dismiss(ctx.Self().GetId())
+	}
 }

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -114,17 +115,20 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 		return cmd, true
 	case terminateChild:
 		cmd.asker = ask
-		h.waiter.noteRemoval(ctx.Self().GetId() + "/" + cmd.id)
+		h.removals[req.From] = ctx.Self().GetId() + "/" + cmd.id
 		return cmd, true
 	case deleteChild:
 		cmd.asker = ask
+		h.removals[req.From] = ctx.Self().GetId() + "/" + cmd.id
 		return cmd, true
 	case launch:
 		cmd.asker, cmd.at = ask, time.Now()
 		return cmd, true
 	case terminatePID:
 		cmd.asker = ask
-		h.waiter.noteRemoval(cmd.text)
+		if strings.HasPrefix(cmd.text, ctx.Self().GetId()+"/") {
+			h.removals[req.From] = cmd.text
+		}
 		h.identify(ctx, &cmd)
 		return cmd, true
 	case asked:
@@ -139,6 +143,12 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 }
 
 func (h *shell) answer(f answer) {
+	if name, isRemoval := h.removals[f.ask]; isRemoval {
+		delete(h.removals, f.ask)
+		if f.err == nil || errors.Is(f.err, ErrNotFound) { // a Temporary child is forgotten at its end
+			h.lapses.dismiss(name)
+		}
+	}
 	var refused *CommandError
 	if errors.As(f.err, &refused) {
 		refused.PID = h.pidOf(f.child.gen)

@@ -16,6 +16,24 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
+// endingWith returns a plain parent that stops itself when its child has ended.
+func endingWith(child *actor.Props) *actor.Props {
+	return actor.PropsFromFunc(func(c actor.Context) {
+		switch c.Message().(type) {
+		case *actor.Started:
+			_, _ = c.SpawnNamed(child, "book")
+		case *actor.Terminated:
+			c.Stop(c.Self())
+		}
+	})
+}
+
+func stopAsApplication(system *actor.ActorSystem, root *actor.PID) {
+	defer supervisor.DismissStoppedRoots(system)()
+	_ = system.Root.StopFuture(root).Wait()
+	actorstest.Sleep(time.Minute)
+}
+
 // The book is busy for three minutes, and is restarted meanwhile.
 func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 	type tree = func(*actor.Props) *actor.Props
@@ -62,9 +80,10 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 				return belowPlain(supervisor.Props(supervisor.Spec{AutoShutdown: supervisor.AnySignificant, Children: []supervisor.Child{books}}))
 			}, true,
 		},
-		"the same name": {respawning(func(c actor.Context, p *actor.Props, _ int) { _, _ = c.SpawnNamed(p, "books") }), false},
-		"no name":       {respawning(func(c actor.Context, p *actor.Props, _ int) { c.Spawn(p) }), false},
-		"another name":  {respawning(func(c actor.Context, p *actor.Props, n int) { _, _ = c.SpawnNamed(p, fmt.Sprint(n)) }), true},
+		"a parent that ends too": {endingWith, true},
+		"the same name":          {respawning(func(c actor.Context, p *actor.Props, _ int) { _, _ = c.SpawnNamed(p, "books") }), false},
+		"no name":                {respawning(func(c actor.Context, p *actor.Props, _ int) { c.Spawn(p) }), true},
+		"another name":           {respawning(func(c actor.Context, p *actor.Props, n int) { _, _ = c.SpawnNamed(p, fmt.Sprint(n)) }), true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -104,7 +123,7 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 				want(20*time.Second, false, false)
 				want(100*time.Second, true, true)
 				want(2*time.Minute, c.afterwards, false)
-				system.Root.Stop(top)
+				stopAsApplication(system, top)
 				want(time.Minute, false, false)
 			})
 		})
@@ -195,7 +214,11 @@ func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
 		"another supervisor": {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(other) }, true},
 		"another is stopped": {endOther(""), true},
 		"another gives up":   {endOther("/x"), true},
-		"a successor":        {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(l.books()) }, false},
+		"one of its kind":    {func(l *ledger, _ *actor.PID) { l.system.Root.Spawn(l.books()) }, true},
+		"a successor":        {func(l *ledger, books *actor.PID) { _, _ = l.system.Root.SpawnNamed(l.books(), books.GetId()) }, false},
+		"one without a book": {func(l *ledger, books *actor.PID) { _, _ = l.system.Root.SpawnNamed(other, books.GetId()) }, true},
+		"a remote namesake":  {func(l *ledger, books *actor.PID) { l.system.Root.Stop(actor.NewPID("elsewhere:1", books.GetId())) }, true},
+		"a shorter name":     {func(l *ledger, _ *actor.PID) { l.system.Root.Stop(l.system.NewLocalPID("$")) }, true},
 		"Stop":               {func(l *ledger, books *actor.PID) { l.system.Root.Stop(books) }, false},
 		"StopFuture":         {func(l *ledger, books *actor.PID) { _ = l.system.Root.StopFuture(books).Wait() }, false},
 		"Poison":             {func(l *ledger, books *actor.PID) { l.system.Root.Poison(books) }, false},
@@ -212,7 +235,7 @@ func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
 		} {
 			t.Run(way+", "+name, func(t *testing.T) {
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-					l, subscribers := &ledger{t: t, system: system}, system.EventStream.Length()
+					l := &ledger{t: t, system: system}
 					books := spawn(l)
 					l.restartBusyBook(books, time.Minute)
 					l.want(true)
@@ -220,9 +243,6 @@ func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
 					l.want(c.lasts)
 					system.Root.Stop(books)
 					l.want(false)
-					if left := system.EventStream.Length() - subscribers; left != 0 {
-						t.Errorf("%d subscriptions are left", left)
-					}
 				})
 			})
 		}
@@ -241,7 +261,7 @@ func TestTheLapseOfARootEndsIfItIsStoppedWhileItGivesUp(t *testing.T) {
 }
 
 // The first root has left its book behind. The error of StartWait comes without a PID that its caller could stop.
-func TestARootThatFailsItsStartIsMissedUnlessStartWaitSaysSo(t *testing.T) {
+func TestARootThatFailsItsStartLeavesALapseUnlessStartWaitSaysSo(t *testing.T) {
 	for _, waits := range []bool{true, false} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			l := &ledger{t: t, system: system}
@@ -297,7 +317,7 @@ func TestALapseOutlastsTheSlowEndOfItsSupervisors(t *testing.T) {
 }
 
 // The upper supervisor gives up for another child, and is slow to reach the lower one, which gives up meanwhile.
-func TestALapseStaysWithTheHighestSupervisorThatHasGivenUp(t *testing.T) {
+func TestALapseOutlastsAnUpperSupervisorThatGivesUpForAnotherChild(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
 		top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
@@ -312,31 +332,152 @@ func TestALapseStaysWithTheHighestSupervisorThatHasGivenUp(t *testing.T) {
 	})
 }
 
-func TestAnOrderlyShutdownDuringAWaitIsNoLapse(t *testing.T) {
+// The book is back after ten seconds. Then a supervisor gives up for another child.
+func TestALapseReturnsIfASupervisorAboveGivesUpSoonAfterTheWait(t *testing.T) {
+	for _, c := range []struct {
+		after time.Duration
+		root  string
+		lasts bool
+	}{{20 * time.Second, "top", true}, {80 * time.Second, "top", false}, {20 * time.Second, "to", false}} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			l := &ledger{t: t, system: system}
+			defer actorstest.Sleep(time.Minute) // for the slow stop
+			for _, root := range []string{"top", "to"} {
+				pid, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
+					{ID: "books", Props: l.books()}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
+				}}), root)
+				defer system.Root.Stop(pid)
+			}
+			books := system.NewLocalPID("top/books")
+			l.restartBusyBook(books, 10*time.Second)
+			actorstest.Sleep(c.after)
+			_, _ = supervisor.StartChild(actorstest.Context(t), system, books, slowToStop())
+			system.Root.Stop(system.NewLocalPID("top/books/book")) // an ordinary restart is no new wait
+			actorstest.Sleep(time.Second)
+			system.Root.Stop(system.NewLocalPID(c.root + "/x"))
+			l.want(c.lasts)
+		})
+	}
+}
+
+// Each wait takes three seconds, and they are twenty apart.
+func TestShortWaitsDoNotAddUpToALapse(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
-		_, _ = system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{AutoShutdown: supervisor.AnySignificant, Children: []supervisor.Child{
-			{ID: "books", Props: l.books()},
-			{ID: "job", Props: actor.PropsFromFunc(func(actor.Context) {}), Restart: supervisor.Temporary, Significant: true},
-		}}), "top")
-		l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
-		actorstest.Sleep(10 * time.Second)
-		system.Root.Stop(system.NewLocalPID("top/job"))
-		l.want(false)
+		books := system.Root.Spawn(l.books())
+		defer system.Root.Stop(books)
+		for range 4 {
+			l.restartBusyBook(books, 8*time.Second)
+			for range 20 {
+				actorstest.Sleep(time.Second)
+				if got := supervisor.Lapses(system); len(got) > 0 {
+					t.Fatalf("the lapses are %+v", got)
+				}
+			}
+		}
+		if got := l.starts.Load(); got != 5 {
+			t.Errorf("%d starts", got)
+		}
 	})
 }
 
-func TestASupervisorThatGivesUpAfterTheWaitLeavesNoLapse(t *testing.T) {
+// RestartChild has timed out, and the name has come free since.
+func TestALapseOfAFailedCommandEndsWithACommandThatIsCarriedOut(t *testing.T) {
+	type command = func(context.Context, *actor.ActorSystem, *actor.PID, string) error
+	restart := func(ctx context.Context, system *actor.ActorSystem, sup *actor.PID, id string) error {
+		_, err := supervisor.RestartChild(ctx, system, sup, id)
+		return err
+	}
+	for name, c := range map[string]struct {
+		do      command
+		sup, id string
+		lasts   bool
+	}{
+		"RestartChild":         {restart, "top/books", "book", false},
+		"TerminateChild":       {supervisor.TerminateChild, "top/books", "book", false},
+		"DeleteChild":          {supervisor.DeleteChild, "top/books", "book", false},
+		"its supervisor":       {supervisor.TerminateChild, "top", "books", false},
+		"a refused command":    {supervisor.DeleteChild, "top", "books", true},
+		"a similar ID":         {supervisor.TerminateChild, "top/books", "boo", true},
+		"a start of a sibling": {restart, "top/books", "x", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				books := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{
+					{ID: "book", Props: sleepyBook(&l.starts), Start: 3 * time.Second},
+					{ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {}), Restart: supervisor.Transient},
+				}})
+				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "books", Props: books}}}), "top")
+				defer system.Root.Stop(top)
+				l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
+				_ = supervisor.TerminateChild(actorstest.Context(t), system, system.NewLocalPID("top/books"), "x")
+				l.want(true)
+				_ = c.do(actorstest.Context(t), system, system.NewLocalPID(c.sup), c.id)
+				l.want(c.lasts)
+			})
+		})
+	}
+}
+
+// The child runs under a substitute name, and spawns its book on request. That panic is one failure too many, so nobody waits.
+func TestARefusalThatEndsTheSupervisorIsALapse(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
-		_, _ = system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
-			{ID: "books", Props: l.books()}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
-		}}), "top")
-		l.restartBusyBook(system.NewLocalPID("top/books"), 10*time.Second)
-		actorstest.Sleep(20 * time.Second)
-		system.Root.Stop(system.NewLocalPID("top/x"))
-		l.want(false)
+		clerk := actor.PropsFromFunc(func(c actor.Context) {
+			switch msg := c.Message().(type) {
+			case string:
+				_, _ = c.SpawnNamed(sleepyBook(&l.starts), msg)
+			case time.Duration:
+				time.Sleep(msg)
+			}
+		})
+		top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{{ID: "clerk", Props: clerk}}}), "top")
+		actorstest.Sleep(time.Second)
+		system.Root.Send(system.NewLocalPID("top/clerk"), time.Minute)
+		actorstest.Sleep(time.Millisecond)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		_ = supervisor.TerminateChild(ctx, system, top, "clerk")
+		substitute, _ := supervisor.RestartChild(ctx, system, top, "clerk")
+		system.Root.Send(substitute, "book")
+		l.want(true)
 	})
+}
+
+// The plain root is stopped while the book's supervisor waits, or afterwards.
+func TestAnApplicationDismissesOnlyTheRootsThatEndDuringItsStop(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, during func(*ledger, *actor.PID)
+		lasts          bool
+	}{
+		"it waits":            {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
+		"it does not wait":    {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Millisecond, func() { l.system.Root.Stop(top) }) }},
+		"it stops nothing":    {lasts: true},
+		"the root has ended":  {before: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }, lasts: true},
+		"the root ends later": {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Minute, func() { l.system.Root.Stop(top) }) }, lasts: true},
+	} {
+		for _, after := range []time.Duration{10 * time.Second, 2 * time.Minute} {
+			t.Run(fmt.Sprint(name, " after ", after), func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					l := &ledger{t: t, system: system}
+					top, _ := system.Root.SpawnNamed(belowPlain(l.books()), "top")
+					defer system.Root.Stop(top)
+					l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
+					actorstest.Sleep(after)
+					if c.before != nil {
+						c.before(l, top)
+					}
+					stopped := supervisor.DismissStoppedRoots(system)
+					if c.during != nil {
+						c.during(l, top)
+					}
+					stopped()
+					l.want(c.lasts)
+				})
+			})
+		}
+	}
 }
 
 // The second supervisor gives up during its start, and the name comes free in the back-off after that.
@@ -396,11 +537,12 @@ func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
 		strategy supervisor.Strategy
 		restart  supervisor.Restart
 		remove   removal
+		lasts    bool
 	}{
-		"TerminateChild":    {supervisor.OneForOne, supervisor.Permanent, terminate},
-		"TerminatePID":      {supervisor.SimpleOneForOne, supervisor.Permanent, supervisor.TerminatePID},
-		"a temporary child": {supervisor.OneForOne, supervisor.Temporary, terminate},
-		"Stop":              {supervisor.OneForOne, supervisor.Temporary, stop},
+		"TerminateChild":    {supervisor.OneForOne, supervisor.Permanent, terminate, false},
+		"TerminatePID":      {supervisor.SimpleOneForOne, supervisor.Permanent, supervisor.TerminatePID, false},
+		"a temporary child": {supervisor.OneForOne, supervisor.Temporary, terminate, false},
+		"Stop":              {supervisor.OneForOne, supervisor.Temporary, stop, true}, // a parent that ends sends one too
 	} {
 		t.Run(name, func(t *testing.T) {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -419,7 +561,7 @@ func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
 				if err := c.remove(actorstest.Context(t), system, top, books); err != nil && !errors.Is(err, supervisor.ErrNotFound) {
 					t.Error(err)
 				}
-				l.want(false)
+				l.want(c.lasts)
 			})
 		})
 	}

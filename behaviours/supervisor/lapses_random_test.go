@@ -1,0 +1,216 @@
+package supervisor_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+	"pgregory.net/rapid"
+
+	"github.com/gendac/gendac/behaviours/process/actorstest"
+	"github.com/gendac/gendac/behaviours/supervisor"
+)
+
+// A hangScene is a book below a drawn line of ancestors. The book hangs, and its sibling crashes meanwhile.
+type hangScene struct {
+	Ancestors  []ancestor // from the book's supervisor upwards
+	IsAdded    bool       // by StartChild, so that no later supervisor has the book
+	LaterStart time.Duration
+	Hang       time.Duration
+	RootName   string
+}
+
+// An ancestor is a supervisor of the next lower one, or a plain parent.
+type ancestor struct {
+	Kind            string
+	Strategy        supervisor.Strategy
+	Restart         supervisor.Restart
+	MaxRestarts     int
+	Backoff         time.Duration
+	Start, Shutdown time.Duration
+}
+
+func drawOne[T any](t *rapid.T, from ...T) T { return rapid.SampledFrom(from).Draw(t, "") }
+
+func drawHangScene(t *rapid.T) hangScene {
+	const s = time.Second
+	scene := hangScene{
+		IsAdded: drawOne(t, false, false, true), LaterStart: drawOne(t, 0, 2*s), RootName: drawOne(t, "top", ""),
+		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, s/2, s/2, 3*time.Minute),
+	}
+	for i := range rapid.IntRange(1, 4).Draw(t, "depth") {
+		a := ancestor{
+			Kind:     drawOne(t, "supervisor", "supervisor", "supervisor", "ignores", "ends", "respawns", "respawns unnamed"),
+			Strategy: drawOne(t, supervisor.OneForOne, supervisor.OneForAll), MaxRestarts: drawOne(t, 1, 2, 20),
+			Restart: drawOne(t, supervisor.Permanent, supervisor.Permanent, supervisor.Transient, supervisor.Temporary),
+			Backoff: drawOne(t, 0, 2*s, 70*s), Start: drawOne(t, 0, 3*s, 25*s), Shutdown: drawOne(t, 0, s, 20*s),
+		}
+		if i == 0 {
+			a.Kind, a.Strategy, a.Restart = "supervisor", supervisor.OneForAll, supervisor.Permanent
+		}
+		scene.Ancestors = append(scene.Ancestors, a)
+	}
+	return scene
+}
+
+func (a ancestor) child(id string, props *actor.Props) supervisor.Child {
+	return supervisor.Child{ID: id, Props: props, Restart: a.Restart, Start: a.Start, Shutdown: a.Shutdown}
+}
+
+func (a ancestor) supervising(children ...supervisor.Child) *actor.Props {
+	return supervisor.Props(supervisor.Spec{
+		Strategy: a.Strategy, MaxRestarts: a.MaxRestarts, Period: time.Hour, Backoff: supervisor.Backoff{Min: a.Backoff, Max: a.Backoff},
+		Children: children,
+	})
+}
+
+func (a ancestor) above(child *actor.Props) *actor.Props {
+	switch a.Kind {
+	case "supervisor":
+		return a.supervising(a.child("lower", child))
+	case "ignores":
+		return belowPlain(child)
+	case "ends":
+		return endingWith(child)
+	}
+	return actor.PropsFromProducer(func() actor.Actor {
+		isStopping := false
+		return actor.ReceiveFunc(func(c actor.Context) {
+			switch c.Message().(type) {
+			case *actor.Stopping:
+				isStopping = true
+			case *actor.Started, *actor.Terminated:
+				switch {
+				case isStopping:
+				case a.Kind == "respawns":
+					_, _ = c.SpawnNamed(child, "lower")
+				default:
+					c.Spawn(child)
+				}
+			}
+		})
+	})
+}
+
+// A census knows the books that would answer now, from their own word.
+type census struct {
+	mu     sync.Mutex
+	living []*actor.PID
+	parent *actor.PID
+}
+
+func (c *census) book() *actor.Props {
+	return actor.PropsFromProducer(func() actor.Actor {
+		return journaled{func(ctx actor.Context) {
+			c.mu.Lock()
+			switch ctx.Message().(type) {
+			case *actor.Started:
+				c.living = append(c.living, ctx.Self())
+			case *actor.Stopping, time.Duration:
+				c.living = slices.DeleteFunc(c.living, func(pid *actor.PID) bool { return pid == ctx.Self() })
+			}
+			c.mu.Unlock()
+			if hang, is := ctx.Message().(time.Duration); is {
+				time.Sleep(hang)
+			}
+		}}
+	})
+}
+
+func (c *census) has(name string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.living, func(pid *actor.PID) bool { return pid.GetId() == name })
+}
+
+func (s hangScene) props(c *census) *actor.Props {
+	lowest := s.Ancestors[0]
+	sibling := supervisor.Child{ID: "x", Props: actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, starts := ctx.Message().(*actor.Started); starts {
+			c.mu.Lock()
+			c.parent = ctx.Parent()
+			c.mu.Unlock()
+			time.Sleep(s.LaterStart)
+		}
+	})}
+	props := lowest.supervising(sibling)
+	if !s.IsAdded {
+		props = lowest.supervising(lowest.child("book", c.book()), sibling)
+	}
+	for _, a := range s.Ancestors[1:] {
+		props = a.above(props)
+	}
+	return props
+}
+
+// play returns what is wrong, or "", and whether the book has stayed down.
+func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem string, isDown bool) {
+	var c census
+	props := s.props(&c)
+	spawn := func() *actor.PID { return system.Root.Spawn(props) }
+	var root *actor.PID
+	if s.RootName == "" {
+		root = spawn()
+	} else {
+		root, _ = system.Root.SpawnNamed(props, s.RootName)
+	}
+	actorstest.Sleep(10 * time.Second)
+	books := c.parent
+	if s.IsAdded {
+		_, _ = supervisor.StartChild(ctx, system, books, s.Ancestors[0].child("book", c.book()))
+	}
+	name := books.GetId() + "/book"
+	stands := func() bool { return len(supervisor.Lapses(system)) > 0 }
+	judge := func(when string, want bool) {
+		if problem == "" && stands() != want {
+			problem = fmt.Sprintf("%s: %s runs: %v; the lapses are %+v", when, name, c.has(name), supervisor.Lapses(system))
+		}
+	}
+	if !c.has(name) {
+		problem = "the book has not started"
+	}
+	system.Root.Send(system.NewLocalPID(name), s.Hang)
+	actorstest.Sleep(time.Millisecond)
+	system.Root.Stop(system.NewLocalPID(books.GetId() + "/x"))
+	for elapsed := time.Duration(0); elapsed < 12*time.Minute; elapsed += 5 * time.Second {
+		actorstest.Sleep(5 * time.Second)
+		if isInLongHang := elapsed > 2*time.Minute && elapsed+5*time.Second < s.Hang; stands() && c.has(name) || isInLongHang {
+			judge(fmt.Sprint("after ", elapsed), !c.has(name))
+		}
+	}
+	isDown = !c.has(name)
+	judge("in the end", isDown)
+	tenant := spawn()
+	actorstest.Sleep(time.Minute)
+	judge("beside another tree of its kind", isDown)
+	stopAsApplication(system, tenant)
+	judge("after the stop of that tree", isDown)
+	stopAsApplication(system, root)
+	judge("after its own stop", false)
+	return problem, isDown
+}
+
+func TestALapseStandsExactlyWhileARandomTreeLacksItsPersistentActor(t *testing.T) {
+	outcomes := map[bool]int{}
+	for range 5 {
+		rapid.Check(t, func(rt *rapid.T) {
+			scene := drawHangScene(rt)
+			var problem string // rapid must fail outside of the bubble
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				var isDown bool
+				problem, isDown = scene.play(t.Context(), system)
+				outcomes[isDown]++
+			})
+			if problem != "" {
+				rt.Fatalf("%s\n%+v", problem, scene)
+			}
+		})
+	}
+	if outcomes[true] == 0 || outcomes[false] == 0 {
+		t.Errorf("the book has stayed down in %d trees, and come back in %d", outcomes[true], outcomes[false])
+	}
+}
