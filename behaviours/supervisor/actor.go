@@ -74,7 +74,7 @@ type shell struct {
 	waitedForName map[string]time.Duration // by name, since the last spawn under it
 	lapses        *lapseTable
 	removals      map[process.From]string // the names of the children that unanswered commands terminate or delete
-	isRoot        bool                    // at its start: an abandoned supervisor may outlive its ancestors
+	root          string                  // as at its start: an abandoned supervisor may outlive its ancestors
 	isToldToStop  bool
 }
 
@@ -104,7 +104,7 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 		timers:        make(map[uint64]func()),
 		lapses:        lapseTableOf(ctx.ActorSystem()),
 		removals:      make(map[process.From]string),
-		isRoot:        rootAbove(ctx.ActorSystem(), ctx.Self().GetId()) == "",
+		root:          rootOf(ctx),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)

@@ -63,7 +63,7 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
 			if !h.isPersistent(rec.id) { // the panic may end the child or the supervisor before any wait
-				h.lapses.noteWait(self, bearerOf(system, self.GetId()+"/"+rec.id))
+				h.lapses.noteWait(self, h.root, bearerOf(system, self.GetId()+"/"+rec.id))
 			}
 			h.persistent.Store(rec.id, true)
 			rec.refused.Store(&asked)
@@ -139,7 +139,7 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
 	w.holder = bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name)
-	h.lapses.noteWait(ctx.Self(), w.holder)
+	h.lapses.noteWait(ctx.Self(), h.root, w.holder)
 	process.After(ctx, nameLookEvery, w)
 }
 
@@ -175,7 +175,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 func (h *shell) dismissIfUnwanted(ctx actor.Context) {
 	self, isBehaviour := ctx.Actor().(interface{ IsStartAwaited() bool })
 	isKnownToOwner := h.isToldToStop || (isBehaviour && self.IsStartAwaited())
-	if h.isRoot && isKnownToOwner {
-		h.lapses.dismiss(ctx.Self().GetId())
+	if h.root == ctx.Self().GetId() && isKnownToOwner {
+		h.lapses.dismiss(h.root)
 	}
 }

@@ -54,6 +54,7 @@ func DismissStoppedRoots(system *actor.ActorSystem) (stopped func()) {
 // A lapse is the record of the waits for one name. It outlasts the supervisors that wait.
 type lapse struct {
 	supervisor  *actor.PID
+	root        string // of the supervisor
 	holder      bearer // the abandoned actor
 	since       time.Time
 	spawnedAt   time.Time // when the child got its name; zero while it is down
@@ -102,12 +103,16 @@ func bearerOf(system *actor.ActorSystem, name string) bearer {
 
 func (b bearer) lives() bool { return b.process != nil && b == bearerOf(b.system, b.name) }
 
-// rootAbove returns the name of the highest living ancestor of a name, or "". Parent would not do, since a root may have a guardian.
-func rootAbove(system *actor.ActorSystem, name string) string {
+// rootOf returns the name of an actor's highest ancestor, or its own. A guardian is a parent, but no ancestor.
+func rootOf(ctx actor.Context) string {
+	name := ctx.Self().GetId()
+	if ctx.Parent() == nil {
+		return name
+	}
 	for i, c := range name {
-		if c == '/' && bearerOf(system, name[:i]).process != nil {
+		if c == '/' && bearerOf(ctx.ActorSystem(), name[:i]).process != nil {
 			return name[:i]
 		}
 	}
-	return ""
+	return name
 }

@@ -51,7 +51,7 @@ func lapseTableOf(system *actor.ActorSystem) *lapseTable {
 }
 
 // noteWait records that a supervisor needs the name of holder.
-func (t *lapseTable) noteWait(supervisor *actor.PID, holder bearer) {
+func (t *lapseTable) noteWait(supervisor *actor.PID, root string, holder bearer) {
 	if !t.isUsed.Swap(true) {
 		t.system.EventStream.Subscribe(t.noteDeadLetter)
 	}
@@ -60,13 +60,13 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, holder bearer) {
 	if len(t.rows) == cap(t.rows) { // nothing else does it without a member
 		t.dropOver()
 	}
-	row := lapseRow{key: holder.name + "/", lapse: lapse{supervisor: supervisor, holder: holder, since: time.Now()}}
+	row := lapseRow{key: holder.name + "/", lapse: lapse{supervisor: supervisor, root: root, holder: holder, since: time.Now()}}
 	i, exists := t.find(row.key)
 	if !exists {
 		t.rows = slices.Insert(t.rows, i, row)
 		return
 	}
-	if former := t.rows[i]; former.spawnedAt.IsZero() && former.state() != lapseOver {
+	if former := t.rows[i]; former.spawnedAt.IsZero() {
 		row.since = former.since
 	}
 	t.rows[i] = row
@@ -98,9 +98,7 @@ func (t *lapseTable) noteDeadLetter(event any) {
 	}
 	switch name := letter.PID.GetId(); letter.Message.(type) {
 	case *actor.Stop, *actor.PoisonPill:
-		if rootAbove(t.system, name) == "" {
-			t.dismiss(name)
-		}
+		t.editTree(name, func(l *lapse) { l.isDismissed = l.isDismissed || l.root == name })
 	}
 }
 
@@ -139,8 +137,8 @@ func (t *lapseTable) roots() map[string]bool {
 	defer t.mu.Unlock()
 	roots := map[string]bool{}
 	for _, row := range t.rows {
-		if root := rootAbove(t.system, row.holder.name); root != "" {
-			roots[root] = true
+		if _, lives := t.system.ProcessRegistry.GetLocal(row.root); lives {
+			roots[row.root] = true
 		}
 	}
 	return roots

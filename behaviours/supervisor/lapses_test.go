@@ -225,6 +225,11 @@ func TestTheLapseOfARootLastsUntilItIsReplacedOrStopped(t *testing.T) {
 	} {
 		for way, spawn := range map[string]func(*ledger) *actor.PID{
 			"Spawn": func(l *ledger) *actor.PID { return l.system.Root.Spawn(l.books()) },
+			"a name below another": func(l *ledger) *actor.PID {
+				_, _ = l.system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "shop")
+				books, _ := l.system.Root.SpawnNamed(l.books(), "shop/books")
+				return books
+			},
 			"guardian": func(l *ledger) *actor.PID {
 				return l.system.Root.Spawn(l.books().Configure(actor.WithGuardian(actor.DefaultSupervisorStrategy())))
 			},
@@ -360,21 +365,27 @@ func TestALapseReturnsIfASupervisorAboveGivesUpSoonAfterTheWait(t *testing.T) {
 	}
 }
 
-// Each wait takes three seconds, and they are twenty apart.
+// Four waits take three seconds each, and are twenty apart. The fifth is long.
 func TestShortWaitsDoNotAddUpToALapse(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
-		books := system.Root.Spawn(l.books())
+		books, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, Children: []supervisor.Child{
+			{ID: "book", Props: sleepyBook(&l.starts)}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
+		}}), "books")
 		defer system.Root.Stop(books)
-		for range 4 {
-			l.restartBusyBook(books, 8*time.Second)
+		for _, busy := range []time.Duration{8, 8, 8, 8, 60} {
+			actorstest.Sleep(time.Second)
+			system.Root.Send(system.NewLocalPID("books/book"), busy*time.Second)
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Stop(system.NewLocalPID("books/x"))
 			for range 20 {
 				actorstest.Sleep(time.Second)
 				if got := supervisor.Lapses(system); len(got) > 0 {
-					t.Fatalf("the lapses are %+v", got)
+					t.Errorf("the lapses are %+v", got)
 				}
 			}
 		}
+		l.want(true)
 		if got := l.starts.Load(); got != 5 {
 			t.Errorf("%d starts", got)
 		}
@@ -451,8 +462,12 @@ func TestAnApplicationDismissesOnlyTheRootsThatEndDuringItsStop(t *testing.T) {
 		before, during func(*ledger, *actor.PID)
 		lasts          bool
 	}{
-		"it waits":            {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
-		"it does not wait":    {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Millisecond, func() { l.system.Root.Stop(top) }) }},
+		"it waits":         {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
+		"it does not wait": {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Millisecond, func() { l.system.Root.Stop(top) }) }},
+		"the name is taken again": {during: func(l *ledger, top *actor.PID) {
+			_ = l.system.Root.StopFuture(top).Wait()
+			time.AfterFunc(time.Millisecond, func() { _, _ = l.system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "top") })
+		}},
 		"it stops nothing":    {lasts: true},
 		"the root has ended":  {before: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }, lasts: true},
 		"the root ends later": {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Minute, func() { l.system.Root.Stop(top) }) }, lasts: true},
