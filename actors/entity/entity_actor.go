@@ -45,6 +45,14 @@ func (u *unit) adopt(c actor.Context) {
 	c.Set((*extension)(e))
 }
 
+// refuseName ends an actor under a substitute name, in whose tree a persistent actor has been refused. Otherwise it could run on without
+// that child. A later message starts the entity under its own name, once that is free.
+func (e *Entity) refuseName(why error) {
+	system := e.slot.unit.system
+	system.Logger().Error("an entity under a substitute name is stopped", slog.String("actor", e.pid.GetId()), slog.Any("reason", why))
+	system.Root.Stop(e.pid)
+}
+
 // A dispatcher gives the mailbox of an entity to the goroutine of its slot.
 type dispatcher Entity
 

@@ -191,7 +191,7 @@ func (s *slot) spawn() *refusal {
 	name := s.name()
 	err = e.spawn(name, u.props)
 	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name
-		err = e.spawn(name+"#"+strconv.Itoa(n), u.props.Clone(process.WithSubstituteName(name, nil)))
+		err = e.spawn(name+"#"+strconv.Itoa(n), u.props.Clone(process.WithSubstituteName(name, e.refuseName)))
 	}
 	if err != nil {
 		e.detach()
