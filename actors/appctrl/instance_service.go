@@ -6,7 +6,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 func (i *instance) follow(c actor.Context, msg *follow) {
@@ -31,7 +30,6 @@ func (i *instance) maintain(c actor.Context, msg *maintain) {
 
 // demote leaves the service running, so the value still needs its Stop.
 func (i *instance) demote() error {
-	defer supervisor.DismissStoppedRoots(i.ctx.System())()
 	i.watch.End()
 	i.ctx.Wait()
 	demoter, is := i.app.(app.Demoter)

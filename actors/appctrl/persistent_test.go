@@ -1,7 +1,6 @@
 package appctrl_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +20,20 @@ type journaled struct{ *workers }
 func (journaled) PersistReceive(proto.Message) {}
 func (journaled) Recovering() bool             { return false }
 
+// fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts its book.
+func fragileBooks(w *workers) *actor.Props {
+	return supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
+		{ID: "0", Props: actor.PropsFromProducer(func() actor.Actor { return journaled{w} }), Shutdown: 2 * time.Second},
+		{ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
+	}})
+}
+
+func (s *stage) restartBusyBook(books string, busy time.Duration) {
+	s.system.Root.Send(s.system.NewLocalPID(books+"/0"), busy)
+	time.Sleep(time.Millisecond)
+	s.system.Root.Stop(s.system.NewLocalPID(books + "/clerk"))
+}
+
 func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 	escalating := func(child *actor.Props) *actor.Props { return plainParent(child.Configure(process.WithEscalation())) }
 	const id = "tree/0/0"
@@ -33,7 +46,7 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		"with escalation": {parent: escalating},
 	} {
 		var w workers
-		onTree(t, supervised(c.parent(supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })))), func(t *testing.T, s *stage) {
+		onTree(t, supervised(c.parent(fragileBooks(&w))), func(t *testing.T, s *stage) {
 			wantAlarm := func(when string, want bool) {
 				slow := appctrl.Slow(s.system)
 				if stands := len(slow) == 1 && slow[0].Instance == "pair/switch" && strings.Contains(slow[0].Why, id+"/0 is down"); stands != want || len(slow) > 1 {
@@ -41,12 +54,7 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 				}
 			}
 			s.tell(s.active(2))
-			s.system.Root.Send(s.system.NewLocalPID(id+"/0"), 3*time.Minute)
-			time.Sleep(time.Millisecond)
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-			defer cancel()
-			_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID(id), "0")
-			_, _ = supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID(id), "0")
+			s.restartBusyBook(id, 3*time.Minute)
 			time.Sleep(2 * time.Minute)
 			wantAlarm("during the hang", true)
 			time.Sleep(2 * time.Minute)
@@ -64,16 +72,9 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 
 func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
 	var w workers
-	onTree(t, supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&w} })), func(t *testing.T, s *stage) {
+	onTree(t, fragileBooks(&w), func(t *testing.T, s *stage) {
 		s.tell(s.active(2))
-		s.system.Root.Send(s.system.NewLocalPID("tree/0"), time.Minute)
-		time.Sleep(time.Millisecond)
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-		defer cancel()
-		_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID("tree"), "0")
-		if _, err := supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID("tree"), "0"); err == nil {
-			t.Error("the book has started beside its predecessor")
-		}
+		s.restartBusyBook("tree", time.Minute)
 		time.Sleep(2 * time.Minute)
 		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
 		time.Sleep(time.Second)
@@ -109,9 +110,7 @@ func (r *rooted) Demote(ctx *app.Context) error {
 }
 
 func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
-	books := func() *actor.Props {
-		return supervised(actor.PropsFromProducer(func() actor.Actor { return journaled{&workers{}} }))
-	}
+	books := func() *actor.Props { return fragileBooks(&workers{}) }
 	endingWithBooks := func() *actor.Props {
 		return actor.PropsFromFunc(func(c actor.Context) {
 			switch c.Message().(type) {
@@ -134,12 +133,7 @@ func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
 		for _, next := range []appctrl.Want{appctrl.Absent, appctrl.Standby} {
 			onStage(t, func(*stage) app.App { return c.app() }, func(t *testing.T, s *stage) {
 				s.tell(s.active(2))
-				s.system.Root.Send(s.system.NewLocalPID("tree/0/0"), 40*time.Second)
-				time.Sleep(time.Millisecond)
-				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-				defer cancel()
-				_ = supervisor.TerminateChild(ctx, s.system, s.system.NewLocalPID("tree/0"), "0")
-				_, _ = supervisor.RestartChild(ctx, s.system, s.system.NewLocalPID("tree/0"), "0")
+				s.restartBusyBook("tree/0", 40*time.Second)
 				time.Sleep(2 * time.Minute)
 				if slow := appctrl.Slow(s.system); (len(slow) == 0) != c.isLoud {
 					t.Errorf("%s: the alarms are %v", name, slow)

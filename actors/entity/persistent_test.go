@@ -68,8 +68,41 @@ func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
 	}
 }
 
+// The entity hangs for a minute, and its callers keep it from being idle.
+func TestAnEntityDoesNotRunOnWithoutItsPersistentChild(t *testing.T) {
+	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	props := actor.PropsFromFunc(func(c actor.Context) {
+		switch msg := c.Message().(type) {
+		case *actor.Started:
+			_, _ = c.SpawnNamed(book, "book")
+		case *wrapperspb.Int64Value:
+			time.Sleep(time.Duration(msg.GetValue()))
+			c.Respond(wrapperspb.String(c.Self().GetId() + "/book"))
+		}
+	})
+	runProps(t, props, entity.Config{Timeout: time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
+		call := func(busy time.Duration) string {
+			name, _ := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
+			return name.GetValue()
+		}
+		own := call(0)
+		s.system.Root.Send(s.system.NewLocalPID(own), wrapperspb.Int64(0))
+		actorstest.Sleep(time.Second)
+		call(time.Minute)
+		for range 12 {
+			actorstest.Sleep(10 * time.Second)
+			call(0)
+		}
+		name := call(0)
+		if _, err := s.system.Root.RequestFuture(s.system.NewLocalPID(name), wrapperspb.Int64(0), time.Second).Result(); name != own || err != nil {
+			t.Errorf("the book is %q, want %q: %v", name, own, err)
+		}
+	})
+}
+
 // The book is busy for three minutes, and is restarted meanwhile.
-func TestASupervisorInAnEntityThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
+func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	props := actor.PropsFromFunc(func(c actor.Context) {
@@ -111,7 +144,9 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 	var self atomic.Pointer[actor.PID]
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
-	props := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}},
+	props := supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
+		{ID: "book", Props: book}, {ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
+	}},
 		actor.WithOnInit(func(c actor.Context) { self.Store(c.Self()) }),
 		actor.WithContextDecorator(func(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {
 			return func(c actor.Context) actor.Context { return struct{ actor.Context }{next(c)} }
@@ -122,10 +157,7 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 		books := self.Load()
 		s.system.Root.Send(s.system.NewLocalPID(books.GetId()+"/book"), wrapperspb.Int64(int64(2*time.Minute)))
 		actorstest.Sleep(time.Second)
-		go func() {
-			_ = supervisor.TerminateChild(actorstest.Context(t), s.system, books, "book")
-			_, _ = supervisor.RestartChild(actorstest.Context(t), s.system, books, "book")
-		}()
+		s.system.Root.Stop(s.system.NewLocalPID(books.GetId() + "/clerk"))
 		for _, want := range []int{1, 0} {
 			actorstest.Sleep(75 * time.Second)
 			if slow := app.SlowActors(s.system); len(slow) != want {

@@ -69,13 +69,13 @@ type shell struct {
 	timers map[uint64]func() // by gen
 	left   *record           // the last one that ended, for what is told about it
 
-	persistent    sync.Map                 // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
-	nameWaits     map[uint64]*nameWait     // by gen
-	waitedForName map[string]time.Duration // by name, since the last spawn under it
-	lapses        *lapseTable
-	removals      map[process.From]string // the names of the children that unanswered commands terminate or delete
-	root          string                  // as at its start: an abandoned supervisor may outlive its ancestors
-	isToldToStop  bool
+	persistent   sync.Map             // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
+	nameWaits    map[uint64]*nameWait // by gen
+	lapses       *lapseTable
+	removals     map[process.From]string // the names of the children that unanswered commands terminate or delete
+	lineage      []string                // as at its start: an abandoned supervisor may outlive its ancestors
+	hasStarted   bool
+	isToldToStop bool
 }
 
 // record is one incarnation of a child.
@@ -94,17 +94,16 @@ type record struct {
 
 func newShell(ctx actor.Context, spec Spec) *shell {
 	h := &shell{
-		spec:          spec,
-		core:          newCore(spec),
-		current:       newTable[record](),
-		byPID:         make(map[*actor.PID]*record),
-		lots:          make(map[uint64]*crew),
-		nameWaits:     make(map[uint64]*nameWait),
-		waitedForName: make(map[string]time.Duration),
-		timers:        make(map[uint64]func()),
-		lapses:        lapseTableOf(ctx.ActorSystem()),
-		removals:      make(map[process.From]string),
-		root:          rootOf(ctx),
+		spec:      spec,
+		core:      newCore(spec),
+		current:   newTable[record](),
+		byPID:     make(map[*actor.PID]*record),
+		lots:      make(map[uint64]*crew),
+		nameWaits: make(map[uint64]*nameWait),
+		timers:    make(map[uint64]func()),
+		lapses:    lapseTableOf(ctx.ActorSystem()),
+		removals:  make(map[process.From]string),
+		lineage:   lineageOf(ctx),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
@@ -114,8 +113,12 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 
 func (h *shell) machine() process.Machine[core, event, effect] {
 	return process.Machine[core, event, effect]{
-		State:   h.core,
-		Step:    func(c core, ev event) (core, []effect) { return c, c.step(ev) },
+		State: h.core,
+		Step: func(c core, ev event) (core, []effect) {
+			fx := c.step(ev)
+			h.hasStarted = h.hasStarted || c.ready()
+			return c, fx
+		},
 		Lift:    h.lift,
 		Perform: h.perform,
 		Futures: true,
@@ -249,9 +252,9 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case describe:
 		h.describe(f)
 	case tell:
-		h.tell(ctx, f)
+		h.publish(ctx, f.notice, h.pidOf(f.gen))
 	case exit:
-		h.dismissIfUnwanted(ctx)
+		h.noteEnd(ctx)
 		process.Exit(ctx, f.reason)
 	}
 }
@@ -271,7 +274,6 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 	if err != nil {
 		return err
 	}
-	h.lapses.noteSpawn(child.PID.GetId())
 	rec.child = child
 	h.current.put(rec.gen, rec)
 	h.byPID[child.PID] = rec
@@ -309,14 +311,10 @@ func (h *shell) pidOf(gen uint64) *actor.PID {
 	return nil
 }
 
-func (h *shell) tell(ctx actor.Context, f tell) {
-	if f.notice.What == GaveUp {
-		h.lapses.noteGiveUp(ctx.Self().GetId())
-	}
-	h.publish(ctx, f.notice, h.pidOf(f.gen))
-}
-
 func (h *shell) publish(ctx actor.Context, n Notice, pid *actor.PID) {
+	if n.What == Started {
+		h.lapses.noteStart(pid.GetId())
+	}
 	if h.spec.Report != nil {
 		h.spec.Report(n)
 	}

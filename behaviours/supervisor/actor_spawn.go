@@ -17,12 +17,12 @@ import (
 //
 //  1. No persistent actor starts at or below a substitute name.
 //  2. Once one has been refused, that child is stopped and waits for its own name. The wait is part of its start.
-//  3. After maxNameWait the supervisor ends. Failed starts at such intervals would never add up to MaxRestarts, and so hide the outage.
+//  3. After maxNameWait that start fails, and the supervisor treats it as any failed start. A lapse keeps the outage from being hidden.
 
 // nameLookEvery is the time between two looks at a name. A Watch would be answered when the holder begins to stop, which is too early.
 const nameLookEvery = 10 * time.Millisecond
 
-// maxNameWait is less than DefaultStart. It counts across the failed starts of a child whose Start is shorter.
+// maxNameWait is less than DefaultStart, so that the failure of the start has the name for its reason.
 const maxNameWait = 25 * time.Second
 
 // A nameWait is a spawn that waits for the child's own name. It is also the message of its timer.
@@ -31,6 +31,7 @@ type nameWait struct {
 	name        string
 	spawn       func(actor.Context) error
 	holder      bearer
+	since       time.Time
 	isCancelled bool
 }
 
@@ -44,7 +45,6 @@ func (h *shell) spawn(ctx actor.Context, f spawn) {
 	}
 	switch {
 	case err == nil:
-		delete(h.waitedForName, f.id)
 	case h.isPersistent(f.id):
 		h.awaitName(ctx, h.waitOf(f))
 	default:
@@ -63,7 +63,7 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
 			if !h.isPersistent(rec.id) { // the panic may end the child or the supervisor before any wait
-				h.lapses.noteWait(self, h.root, bearerOf(system, self.GetId()+"/"+rec.id))
+				h.lapses.noteWait(self, h.lineage, bearerOf(system, self.GetId()+"/"+rec.id))
 			}
 			h.persistent.Store(rec.id, true)
 			rec.refused.Store(&asked)
@@ -138,30 +138,26 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 	ctx.Logger().Warn("a persistent child waits for its name, which an abandoned actor has",
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
-	w.holder = bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name)
-	h.lapses.noteWait(ctx.Self(), h.root, w.holder)
+	w.holder, w.since = bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name), time.Now()
+	h.lapses.noteWait(ctx.Self(), h.lineage, w.holder)
 	process.After(ctx, nameLookEvery, w)
 }
 
-// lookForName spawns the child if its name is free. It returns an event if the spawn has failed for good.
+// lookForName spawns the child if its name is free. It returns an event if the spawn has failed.
 func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	if h.nameWaits[w.rec.gen] != w {
 		return nil, false
 	}
-	h.waitedForName[w.name] += nameLookEvery
 	err := actor.ErrNameExists
 	switch {
 	case w.isCancelled:
 	case !w.holder.lives():
-		delete(h.waitedForName, w.name)
 		err = w.spawn(ctx)
-	default:
+	case time.Since(w.since) < maxNameWait:
 		process.After(ctx, nameLookEvery, w)
-		if h.waitedForName[w.name] < maxNameWait {
-			return nil, false
-		}
-		held := fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", w.holder.name, err)
-		return halt{&StartError{ID: w.rec.id, Reason: held}}, true
+		return nil, false
+	default:
+		err = fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", w.holder.name, err)
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {
@@ -170,12 +166,19 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 	return unspawned{w.rec.of, err, time.Now()}, err != nil
 }
 
-// dismissIfUnwanted dismisses the lapses below a root that ends, if its owner has stopped it, or gets its failure from StartWait. Below a
-// parent, both may be part of a restart.
-func (h *shell) dismissIfUnwanted(ctx actor.Context) {
+// noteEnd tells the lapses below a supervisor how it ends. They are dismissed if it is a root whose owner has stopped it, or gets its failure
+// from StartWait. Below a parent, both may be part of a restart.
+func (h *shell) noteEnd(ctx actor.Context) {
 	self, isBehaviour := ctx.Actor().(interface{ IsStartAwaited() bool })
 	isKnownToOwner := h.isToldToStop || (isBehaviour && self.IsStartAwaited())
-	if h.root == ctx.Self().GetId() && isKnownToOwner {
-		h.lapses.dismiss(h.root)
+	if isRoot := len(h.lineage) == 1; isRoot && isKnownToOwner {
+		h.lapses.dismiss(ctx.Self().GetId())
+		return
+	}
+	if !h.hasStarted {
+		h.lapses.noteFailedStart(ctx.Self().GetId())
+	}
+	if !h.isToldToStop {
+		h.lapses.noteFailure(ctx.Self().GetId())
 	}
 }

@@ -1,16 +1,19 @@
 package supervisor
 
 import (
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
-// A supervisor ends if its persistent child cannot get its name. The actors above it may run on: a plain parent can ignore the end, and a
-// supervisor restarts it for ever. So each wait is recorded for an alarm. A restart of the application would be no cure, because it starts
-// the child beside its predecessor, which may still write.
+// A persistent child that cannot get its name fails its start. The actors above it may run on: its supervisor may try again for ever, and a
+// plain parent can ignore a supervisor that gives up. So each wait is recorded for an alarm. A restart of the application would be no cure,
+// because it starts the child beside its predecessor, which may still write.
 //
-// The record ends when the child has been spawned under that name, or when its owner has stopped it on purpose. Neither the start of a
+// The record ends when the child has started under that name, or when its owner has stopped it on purpose. Neither the start of a
 // supervisor nor the end of a parent proves one of these: the first may lack the child, and the second may follow from the wait.
 
 // A Lapse is a persistent actor that is down because its supervisor has waited for its name in vain.
@@ -22,31 +25,44 @@ type Lapse struct {
 }
 
 // Lapses returns the lapses of an actor system. A member raises an alarm for them; programs have no use for it.
-func Lapses(system *actor.ActorSystem) []Lapse { return lapseTableOf(system).due() }
+func Lapses(system *actor.ActorSystem) (due []Lapse) {
+	for _, l := range lapseTableOf(system).all() {
+		if l.state() == lapseDue {
+			due = append(due, Lapse{Supervisor: l.supervisor, Name: l.holder.name, Since: l.since, IsHeld: l.holder.lives()})
+		}
+	}
+	return due
+}
 
 // DismissLapses says that the actor with this name, and all below it, are no longer wanted. Their lapses end when no abandoned actor has
 // the name. A member calls it for its applications and entities; programs have no use for it.
 func DismissLapses(system *actor.ActorSystem, name string) { lapseTableOf(system).dismiss(name) }
 
-// rootStopGrace is the time for a root that an application stops without waiting for it.
+// rootStopGrace is the time for a root to reach a PoisonPill that its application does not wait for.
 const rootStopGrace = time.Second
 
-// DismissStoppedRoots is called before an application stops, and its result afterwards. An actor without a parent that ends between the
-// two is taken to be stopped by that application, and its lapses are dismissed. A member calls it; programs have no use for it.
+// DismissStoppedRoots is called before an application stops, and its result afterwards. An actor without a parent that is stopped between
+// the two is taken to be that application's, and its lapses are dismissed. That does not hold if a supervisor below it fails meanwhile,
+// since it may then have stopped itself. A member calls it; programs have no use for it.
 func DismissStoppedRoots(system *actor.ActorSystem) (stopped func()) {
 	table := lapseTableOf(system)
-	roots := table.roots()
-	dismissEnded := func() {
-		for root := range roots {
-			if _, isTaken := system.ProcessRegistry.GetLocal(root); !isTaken {
-				table.dismiss(root)
+	byRoot := map[bearer][]lapse{}
+	for _, l := range table.all() {
+		if root := bearerOf(system, l.lineage[0]); root.runs() {
+			byRoot[root] = append(byRoot[root], l)
+		}
+	}
+	dismiss := func() {
+		for root, lapses := range byRoot {
+			if !root.runs() {
+				table.dismissUnchanged(lapses)
 			}
 		}
 	}
 	return func() {
-		if len(roots) > 0 {
-			dismissEnded()
-			time.AfterFunc(rootStopGrace, dismissEnded)
+		if len(byRoot) > 0 {
+			dismiss()
+			time.AfterFunc(rootStopGrace, dismiss)
 		}
 	}
 }
@@ -54,16 +70,17 @@ func DismissStoppedRoots(system *actor.ActorSystem) (stopped func()) {
 // A lapse is the record of the waits for one name. It outlasts the supervisors that wait.
 type lapse struct {
 	supervisor  *actor.PID
-	root        string // of the supervisor
-	holder      bearer // the abandoned actor
+	lineage     []string // the names from the root down to the child
+	holder      bearer   // the abandoned actor
 	since       time.Time
-	spawnedAt   time.Time // when the child got its name; zero while it is down
+	startedAt   time.Time // when the child started under its name; zero while it is down
+	failures    int       // how often a supervisor above the child has ended by itself
 	isDismissed bool
 }
 
-// lapseProbation is how long a lapse is remembered after the spawn of its child. The wait may have used up the time for a start, so that a
-// supervisor above the child gives up after all.
-const lapseProbation = time.Minute
+// lapseProbation is how long a lapse is remembered after the start of its child. The wait may have used up the time for the start of a
+// supervisor above the child, which is then stopped again.
+const lapseProbation = 10 * time.Minute
 
 type lapseState int
 
@@ -76,11 +93,11 @@ const (
 func (l lapse) state() lapseState { return l.stateAt(time.Now(), l.holder.lives()) }
 
 func (l lapse) stateAt(now time.Time, isHeld bool) lapseState {
-	isSpawned := !l.spawnedAt.IsZero()
+	hasStarted := !l.startedAt.IsZero()
 	switch {
-	case l.isDismissed && !isHeld, isSpawned && now.Sub(l.spawnedAt) > lapseProbation:
+	case l.isDismissed && !isHeld, hasStarted && now.Sub(l.startedAt) > lapseProbation:
 		return lapseOver
-	case isSpawned, now.Sub(l.since) < maxNameWait:
+	case hasStarted, now.Sub(l.since) < maxNameWait:
 		return lapseLatent
 	}
 	return lapseDue
@@ -103,16 +120,19 @@ func bearerOf(system *actor.ActorSystem, name string) bearer {
 
 func (b bearer) lives() bool { return b.process != nil && b == bearerOf(b.system, b.name) }
 
-// rootOf returns the name of an actor's highest ancestor, or its own. A guardian is a parent, but no ancestor.
-func rootOf(ctx actor.Context) string {
-	name := ctx.Self().GetId()
-	if ctx.Parent() == nil {
-		return name
+func (b bearer) runs() bool { return b.lives() && !hostapi.HasStopMark(b.process) }
+
+// lineageOf returns the names from an actor's root down to its own. Above its parent, it has only the names to go by. A guardian is a parent,
+// but its name begins no other.
+func lineageOf(ctx actor.Context) (names []string) {
+	self, above := ctx.Self().GetId(), ctx.Parent().GetId()+"/"
+	if ctx.Parent() == nil || !strings.HasPrefix(self, above) {
+		return []string{self}
 	}
-	for i, c := range name {
-		if c == '/' && bearerOf(ctx.ActorSystem(), name[:i]).process != nil {
-			return name[:i]
+	for i, c := range above {
+		if c == '/' && (i == len(above)-1 || bearerOf(ctx.ActorSystem(), above[:i]).process != nil) {
+			names = append(names, above[:i])
 		}
 	}
-	return name
+	return append(names, self)
 }

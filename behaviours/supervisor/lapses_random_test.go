@@ -17,11 +17,11 @@ import (
 
 // A hangScene is a book below a drawn line of ancestors. The book hangs, and its sibling crashes meanwhile.
 type hangScene struct {
-	Ancestors  []ancestor // from the book's supervisor upwards
-	IsAdded    bool       // by StartChild, so that no later supervisor has the book
-	LaterStart time.Duration
-	Hang       time.Duration
-	RootName   string
+	Ancestors []ancestor // from the book's supervisor upwards
+	IsAdded   bool       // by StartChild, so that no later supervisor has the book
+	SlowStart string     // the ID of the child whose start takes two seconds
+	Hang      time.Duration
+	RootName  string
 }
 
 // An ancestor is a supervisor of the next lower one, or a plain parent.
@@ -30,7 +30,7 @@ type ancestor struct {
 	Strategy        supervisor.Strategy
 	Restart         supervisor.Restart
 	MaxRestarts     int
-	Backoff         time.Duration
+	Period, Backoff time.Duration
 	Start, Shutdown time.Duration
 }
 
@@ -39,7 +39,7 @@ func drawOne[T any](t *rapid.T, from ...T) T { return rapid.SampledFrom(from).Dr
 func drawHangScene(t *rapid.T) hangScene {
 	const s = time.Second
 	scene := hangScene{
-		IsAdded: drawOne(t, false, false, true), LaterStart: drawOne(t, 0, 2*s), RootName: drawOne(t, "top", ""),
+		IsAdded: drawOne(t, false, false, true), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", ""),
 		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, s/2, s/2, 3*time.Minute),
 	}
 	for i := range rapid.IntRange(1, 4).Draw(t, "depth") {
@@ -47,7 +47,7 @@ func drawHangScene(t *rapid.T) hangScene {
 			Kind:     drawOne(t, "supervisor", "supervisor", "supervisor", "ignores", "ends", "respawns", "respawns unnamed"),
 			Strategy: drawOne(t, supervisor.OneForOne, supervisor.OneForAll), MaxRestarts: drawOne(t, 1, 2, 20),
 			Restart: drawOne(t, supervisor.Permanent, supervisor.Permanent, supervisor.Transient, supervisor.Temporary),
-			Backoff: drawOne(t, 0, 2*s, 70*s), Start: drawOne(t, 0, 3*s, 25*s), Shutdown: drawOne(t, 0, s, 20*s),
+			Period:  drawOne(t, 0, time.Hour), Backoff: drawOne(t, 0, 2*s, 70*s), Start: drawOne(t, 0, 3*s, 25*s), Shutdown: drawOne(t, 0, s, 20*s),
 		}
 		if i == 0 {
 			a.Kind, a.Strategy, a.Restart = "supervisor", supervisor.OneForAll, supervisor.Permanent
@@ -63,7 +63,7 @@ func (a ancestor) child(id string, props *actor.Props) supervisor.Child {
 
 func (a ancestor) supervising(children ...supervisor.Child) *actor.Props {
 	return supervisor.Props(supervisor.Spec{
-		Strategy: a.Strategy, MaxRestarts: a.MaxRestarts, Period: time.Hour, Backoff: supervisor.Backoff{Min: a.Backoff, Max: a.Backoff},
+		Strategy: a.Strategy, MaxRestarts: a.MaxRestarts, Period: a.Period, Backoff: supervisor.Backoff{Min: a.Backoff, Max: a.Backoff},
 		Children: children,
 	})
 }
@@ -103,9 +103,18 @@ type census struct {
 	parent *actor.PID
 }
 
-func (c *census) book() *actor.Props {
+func (s hangScene) start(id string) {
+	if id == s.SlowStart {
+		time.Sleep(2 * time.Second)
+	}
+}
+
+func (s hangScene) book(c *census) *actor.Props {
 	return actor.PropsFromProducer(func() actor.Actor {
 		return journaled{func(ctx actor.Context) {
+			if _, starts := ctx.Message().(*actor.Started); starts {
+				s.start("book")
+			}
 			c.mu.Lock()
 			switch ctx.Message().(type) {
 			case *actor.Started:
@@ -134,12 +143,12 @@ func (s hangScene) props(c *census) *actor.Props {
 			c.mu.Lock()
 			c.parent = ctx.Parent()
 			c.mu.Unlock()
-			time.Sleep(s.LaterStart)
+			s.start("x")
 		}
 	})}
 	props := lowest.supervising(sibling)
 	if !s.IsAdded {
-		props = lowest.supervising(lowest.child("book", c.book()), sibling)
+		props = lowest.supervising(lowest.child("book", s.book(c)), sibling)
 	}
 	for _, a := range s.Ancestors[1:] {
 		props = a.above(props)
@@ -161,7 +170,7 @@ func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem
 	actorstest.Sleep(10 * time.Second)
 	books := c.parent
 	if s.IsAdded {
-		_, _ = supervisor.StartChild(ctx, system, books, s.Ancestors[0].child("book", c.book()))
+		_, _ = supervisor.StartChild(ctx, system, books, s.Ancestors[0].child("book", s.book(&c)))
 	}
 	name := books.GetId() + "/book"
 	stands := func() bool { return len(supervisor.Lapses(system)) > 0 }

@@ -14,7 +14,7 @@ import (
 // A lapseTable has the lapses of one actor system.
 type lapseTable struct {
 	system *actor.ActorSystem
-	isUsed atomic.Bool // a supervisor has waited; until then, a spawn takes no lock
+	isUsed atomic.Bool // a supervisor has waited; until then, the start of a child takes no lock
 
 	mu   sync.Mutex
 	rows []lapseRow // by key, so that the lapses of a tree are adjacent
@@ -51,7 +51,7 @@ func lapseTableOf(system *actor.ActorSystem) *lapseTable {
 }
 
 // noteWait records that a supervisor needs the name of holder.
-func (t *lapseTable) noteWait(supervisor *actor.PID, root string, holder bearer) {
+func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder bearer) {
 	if !t.isUsed.Swap(true) {
 		t.system.EventStream.Subscribe(t.noteDeadLetter)
 	}
@@ -60,34 +60,40 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, root string, holder bearer)
 	if len(t.rows) == cap(t.rows) { // nothing else does it without a member
 		t.dropOver()
 	}
-	row := lapseRow{key: holder.name + "/", lapse: lapse{supervisor: supervisor, root: root, holder: holder, since: time.Now()}}
+	lineage = append(slices.Clip(lineage), holder.name)
+	row := lapseRow{key: holder.name + "/", lapse: lapse{supervisor: supervisor, lineage: lineage, holder: holder, since: time.Now()}}
 	i, exists := t.find(row.key)
 	if !exists {
 		t.rows = slices.Insert(t.rows, i, row)
 		return
 	}
-	if former := t.rows[i]; former.spawnedAt.IsZero() {
-		row.since = former.since
+	if former := t.rows[i]; former.startedAt.IsZero() {
+		row.since, row.failures = former.since, former.failures
 	}
 	t.rows[i] = row
 }
 
-// noteSpawn takes the name of a child that a supervisor has spawned.
-func (t *lapseTable) noteSpawn(name string) {
+// noteStart takes the name of a child that has started.
+func (t *lapseTable) noteStart(name string) {
 	t.editTree(name, func(l *lapse) {
-		if l.holder.name == name && l.spawnedAt.IsZero() {
-			l.spawnedAt = time.Now()
+		if l.holder.name == name && l.startedAt.IsZero() {
+			l.startedAt = time.Now()
 		}
 	})
 }
 
-// noteGiveUp takes the name of a supervisor that gives up. The children below it that have only just got their names are down again.
-func (t *lapseTable) noteGiveUp(name string) {
+// noteFailedStart takes the name of a supervisor that ends before it has started. The children on probation below it are down again.
+func (t *lapseTable) noteFailedStart(name string) {
 	t.editTree(name, func(l *lapse) {
 		if l.state() != lapseOver {
-			l.spawnedAt = time.Time{}
+			l.startedAt = time.Time{}
 		}
 	})
+}
+
+// noteFailure takes the name of a supervisor that ends by itself.
+func (t *lapseTable) noteFailure(name string) {
+	t.editTree(name, func(l *lapse) { l.failures++ })
 }
 
 // noteDeadLetter finds the stop of a root that has already ended. A stop of any other actor may come from a parent that ends or restarts it.
@@ -98,12 +104,21 @@ func (t *lapseTable) noteDeadLetter(event any) {
 	}
 	switch name := letter.PID.GetId(); letter.Message.(type) {
 	case *actor.Stop, *actor.PoisonPill:
-		t.editTree(name, func(l *lapse) { l.isDismissed = l.isDismissed || l.root == name })
+		t.editTree(name, func(l *lapse) { l.isDismissed = l.isDismissed || l.lineage[0] == name })
 	}
 }
 
 func (t *lapseTable) dismiss(name string) {
 	t.editTree(name, func(l *lapse) { l.isDismissed = true })
+}
+
+// dismissUnchanged takes earlier copies of lapses. It dismisses those that have had no failure and no other supervisor since.
+func (t *lapseTable) dismissUnchanged(earlier []lapse) {
+	for _, was := range earlier {
+		t.editTree(was.holder.name, func(l *lapse) {
+			l.isDismissed = l.isDismissed || (l.supervisor == was.supervisor && l.failures == was.failures)
+		})
+	}
 }
 
 // editTree calls edit for the lapses of a name and of those below it.
@@ -115,33 +130,21 @@ func (t *lapseTable) editTree(name string, edit func(*lapse)) {
 	defer t.mu.Unlock()
 	key := name + "/"
 	for i, _ := t.find(key); i < len(t.rows) && strings.HasPrefix(t.rows[i].key, key); i++ {
-		edit(&t.rows[i].lapse)
+		if slices.Contains(t.rows[i].lineage, name) { // "a/b" may be a sibling of "a"
+			edit(&t.rows[i].lapse)
+		}
 	}
 }
 
-func (t *lapseTable) due() (all []Lapse) {
+// all returns copies of the lapses that are not over.
+func (t *lapseTable) all() (lapses []lapse) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.dropOver()
 	for _, row := range t.rows {
-		if row.state() == lapseDue {
-			all = append(all, Lapse{Supervisor: row.supervisor, Name: row.holder.name, Since: row.since, IsHeld: row.holder.lives()})
-		}
+		lapses = append(lapses, row.lapse)
 	}
-	return all
-}
-
-// roots returns the names of the living roots that have a lapse below them.
-func (t *lapseTable) roots() map[string]bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	roots := map[string]bool{}
-	for _, row := range t.rows {
-		if _, lives := t.system.ProcessRegistry.GetLocal(row.root); lives {
-			roots[row.root] = true
-		}
-	}
-	return roots
+	return lapses
 }
 
 func (t *lapseTable) find(key string) (i int, exists bool) {

@@ -99,8 +99,7 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 						}
 					}}
 				})
-				books := supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book}}})
-				top, _ := system.Root.SpawnNamed(c.tree(books), "top")
+				top, _ := system.Root.SpawnNamed(c.tree(fragileBooks(book)), "top")
 				actorstest.Sleep(time.Second)
 				busy, above := self.Load(), parent.Load()
 				want := func(after time.Duration, lasts, isHeld bool) {
@@ -113,10 +112,7 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 				}
 				system.Root.Send(busy, 3*time.Minute)
 				actorstest.Sleep(time.Millisecond)
-				go func() {
-					_ = supervisor.TerminateChild(actorstest.Context(t), system, above, "book")
-					_, _ = supervisor.RestartChild(actorstest.Context(t), system, above, "book")
-				}()
+				system.Root.Stop(system.NewLocalPID(above.GetId() + "/clerk"))
 				if strings.HasPrefix(name, "a short start") { // the first supervisor ends before it has waited long
 					time.AfterFunc(10*time.Second, func() { system.Root.Stop(above) })
 				}
@@ -164,19 +160,37 @@ type ledger struct {
 	starts atomic.Int64
 }
 
-// books returns a supervisor of a book, and of children that start before it.
+func idle() *actor.Props { return actor.PropsFromFunc(func(actor.Context) {}) }
+
+// fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts the book, but not the children before them.
+func fragileBooks(book *actor.Props, before ...supervisor.Child) *actor.Props {
+	return supervisor.Props(supervisor.Spec{
+		Strategy: supervisor.RestForOne, MaxRestarts: 1, Period: time.Hour,
+		Children: append(before, supervisor.Child{ID: "clerk", Props: idle()}, supervisor.Child{ID: "book", Props: book}),
+	})
+}
+
 func (l *ledger) books(before ...supervisor.Child) *actor.Props {
-	return supervisor.Props(supervisor.Spec{Children: append(before, supervisor.Child{ID: "book", Props: sleepyBook(&l.starts)})})
+	return fragileBooks(sleepyBook(&l.starts), before...)
 }
 
 func (l *ledger) restartBusyBook(books *actor.PID, busy time.Duration) {
 	actorstest.Sleep(time.Second)
 	l.system.Root.Send(l.system.NewLocalPID(books.GetId()+"/book"), busy)
 	actorstest.Sleep(time.Millisecond)
-	go func() {
-		_ = supervisor.TerminateChild(actorstest.Context(l.t), l.system, books, "book")
-		_, _ = supervisor.RestartChild(actorstest.Context(l.t), l.system, books, "book")
-	}()
+	l.system.Root.Stop(l.system.NewLocalPID(books.GetId() + "/clerk"))
+}
+
+// restartByCommand replaces a book that is busy, and returns the error of RestartChild.
+func (l *ledger) restartByCommand(books *actor.PID, busy time.Duration) error {
+	actorstest.Sleep(time.Second)
+	l.system.Root.Send(l.system.NewLocalPID(books.GetId()+"/book"), busy)
+	actorstest.Sleep(time.Millisecond)
+	ctx, cancel := context.WithTimeout(l.t.Context(), time.Minute)
+	defer cancel()
+	_ = supervisor.TerminateChild(ctx, l.system, books, "book")
+	_, err := supervisor.RestartChild(ctx, l.system, books, "book")
+	return err
 }
 
 func (l *ledger) want(lasts bool) {
@@ -337,30 +351,129 @@ func TestALapseOutlastsAnUpperSupervisorThatGivesUpForAnotherChild(t *testing.T)
 	})
 }
 
-// The book is back after ten seconds. Then a supervisor gives up for another child.
-func TestALapseReturnsIfASupervisorAboveGivesUpSoonAfterTheWait(t *testing.T) {
-	for _, c := range []struct {
-		after time.Duration
-		root  string
-		lasts bool
-	}{{20 * time.Second, "top", true}, {80 * time.Second, "top", false}, {20 * time.Second, "to", false}} {
+// The book waits for some seconds, and then a start runs out of time, or a supervisor gives up for another child.
+func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
+	slowToStart := func(receive actor.ReceiveFunc) actor.ReceiveFunc {
+		return func(c actor.Context) {
+			if _, starts := c.Message().(*actor.Started); starts {
+				time.Sleep(10 * time.Second)
+			}
+			receive(c)
+		}
+	}
+	sleepy := func(c actor.Context) {
+		if busy, is := c.Message().(time.Duration); is {
+			time.Sleep(busy)
+		}
+	}
+	t.Run("of the book", func(t *testing.T) {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			l := &ledger{t: t, system: system}
-			defer actorstest.Sleep(time.Minute) // for the slow stop
-			for _, root := range []string{"top", "to"} {
-				pid, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Children: []supervisor.Child{
-					{ID: "books", Props: l.books()}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
-				}}), root)
-				defer system.Root.Stop(pid)
+			books := system.Root.Spawn(fragileBooks(actor.PropsFromProducer(func() actor.Actor { return journaled{slowToStart(sleepy)} })))
+			defer system.Root.Stop(books)
+			actorstest.Sleep(time.Minute)
+			if err := l.restartByCommand(books, 27*time.Second); !errors.Is(err, process.ErrTimeout) {
+				t.Errorf("RestartChild returns %v", err)
 			}
-			books := system.NewLocalPID("top/books")
-			l.restartBusyBook(books, 10*time.Second)
-			actorstest.Sleep(c.after)
-			_, _ = supervisor.StartChild(actorstest.Context(t), system, books, slowToStop())
-			system.Root.Stop(system.NewLocalPID("top/books/book")) // an ordinary restart is no new wait
+			l.want(true)
+		})
+	})
+	for name, c := range map[string]struct {
+		start time.Duration
+		then  func(*ledger)
+		lasts bool
+	}{
+		"of its supervisor":               {start: 15 * time.Second, lasts: true},
+		"of nobody":                       {},
+		"of nobody, and the top gives up": {then: func(l *ledger) { l.system.Root.Stop(l.system.NewLocalPID("top/books")) }},
+		"of nobody, and a much later one fails": {then: func(l *ledger) {
+			actorstest.Sleep(6 * time.Minute)
+			l.system.Root.Stop(l.system.NewLocalPID("top/books/clerk"))
+			actorstest.Sleep(5 * time.Minute)
+			_ = l.system.Root.StopFuture(l.system.NewLocalPID("top/books")).Wait()
 			actorstest.Sleep(time.Second)
-			system.Root.Stop(system.NewLocalPID(c.root + "/x"))
-			l.want(c.lasts)
+			_, _ = l.system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{
+				{ID: "x", Props: actor.PropsFromFunc(slowToStart(sleepy)), Start: time.Second},
+			}}), "top")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				books := supervisor.Props(supervisor.Spec{Strategy: supervisor.RestForOne, Children: []supervisor.Child{
+					{ID: "clerk", Props: idle()}, {ID: "book", Props: sleepyBook(&l.starts)}, {ID: "api", Props: actor.PropsFromFunc(slowToStart(sleepy))},
+				}})
+				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
+					{ID: "books", Props: books, Type: supervisor.Supervisor, Start: c.start},
+				}}), "top")
+				defer system.Root.Stop(top)
+				actorstest.Sleep(time.Minute)
+				system.Root.Send(system.NewLocalPID("top/books/book"), 15*time.Second)
+				actorstest.Sleep(time.Millisecond)
+				system.Root.Stop(system.NewLocalPID("top/books"))
+				actorstest.Sleep(time.Minute)
+				if l.starts.Load() != 2 {
+					t.Errorf("%d starts", l.starts.Load())
+				}
+				if c.then != nil {
+					c.then(l)
+				}
+				l.want(c.lasts)
+			})
+		})
+	}
+}
+
+func TestAWaitForANameCostsNoSibling(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		books, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{Strategy: supervisor.RestForOne}, "books")
+		defer system.Root.Stop(books)
+		tenant, _ := supervisor.StartChild(actorstest.Context(t), system, books, supervisor.Child{ID: "tenant", Props: idle()})
+		_, _ = supervisor.StartChild(actorstest.Context(t), system, books, supervisor.Child{ID: "clerk", Props: idle()})
+		_, _ = supervisor.StartChild(actorstest.Context(t), system, books, supervisor.Child{ID: "book", Props: sleepyBook(&l.starts)})
+		l.restartBusyBook(books, 8*time.Minute)
+		l.want(true)
+		l.want(false)
+		if err := process.Touch(actorstest.Context(t), system, tenant); err != nil || l.starts.Load() != 2 {
+			t.Errorf("%d starts of the book; the tenant: %v", l.starts.Load(), err)
+		}
+	})
+}
+
+func TestTheStopOfANamesakeWithoutTheSlashKeepsALapse(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		shop, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{}, "shop")
+		top, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{Children: []supervisor.Child{
+			{ID: "acme", Props: idle()}, {ID: "acme/eu", Props: l.books(), Restart: supervisor.Temporary},
+		}}, "top")
+		defer system.Root.Stop(top)
+		eu, _ := system.Root.SpawnNamed(l.books(), "shop/eu")
+		defer system.Root.Stop(eu)
+		l.restartBusyBook(system.NewLocalPID("top/acme/eu"), time.Minute)
+		l.restartBusyBook(eu, time.Minute)
+		actorstest.Sleep(2 * time.Minute)
+		_ = supervisor.TerminateChild(actorstest.Context(t), system, top, "acme")
+		_ = system.Root.StopFuture(shop).Wait()
+		if got := supervisor.Lapses(system); len(got) != 2 {
+			t.Errorf("the lapses are %+v", got)
+		}
+	})
+}
+
+// The root stops itself when its supervisor gives up, and takes 20 s for that. Another application stops around that time.
+func TestTheStopOfAnotherApplicationKeepsALapse(t *testing.T) {
+	for begins := 20 * time.Second; begins < time.Minute; begins += time.Second {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			l := &ledger{t: t, system: system}
+			_, _ = system.Root.SpawnNamed(endingWith(l.books()).Configure(actor.WithOnInit(func(c actor.Context) { c.Spawn(slowToStop().Props) })), "top")
+			l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
+			actorstest.Sleep(begins + time.Second/2)
+			stopped := supervisor.DismissStoppedRoots(system)
+			actorstest.Sleep(3 * time.Second)
+			stopped()
+			l.want(true)
 		})
 	}
 }
@@ -373,7 +486,7 @@ func TestShortWaitsDoNotAddUpToALapse(t *testing.T) {
 			{ID: "book", Props: sleepyBook(&l.starts)}, {ID: "x", Props: actor.PropsFromFunc(func(actor.Context) {})},
 		}}), "books")
 		defer system.Root.Stop(books)
-		for _, busy := range []time.Duration{8, 8, 8, 8, 60} {
+		for _, busy := range []time.Duration{8, 8, 8, 8, 400} {
 			actorstest.Sleep(time.Second)
 			system.Root.Send(system.NewLocalPID("books/book"), busy*time.Second)
 			actorstest.Sleep(time.Millisecond)
@@ -386,7 +499,8 @@ func TestShortWaitsDoNotAddUpToALapse(t *testing.T) {
 			}
 		}
 		l.want(true)
-		if got := l.starts.Load(); got != 5 {
+		l.want(false)
+		if got := l.starts.Load(); got != 6 {
 			t.Errorf("%d starts", got)
 		}
 	})
@@ -421,7 +535,7 @@ func TestALapseOfAFailedCommandEndsWithACommandThatIsCarriedOut(t *testing.T) {
 				}})
 				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "books", Props: books}}}), "top")
 				defer system.Root.Stop(top)
-				l.restartBusyBook(system.NewLocalPID("top/books"), time.Minute)
+				_ = l.restartByCommand(system.NewLocalPID("top/books"), time.Minute)
 				_ = supervisor.TerminateChild(actorstest.Context(t), system, system.NewLocalPID("top/books"), "x")
 				l.want(true)
 				_ = c.do(actorstest.Context(t), system, system.NewLocalPID(c.sup), c.id)
@@ -462,8 +576,11 @@ func TestAnApplicationDismissesOnlyTheRootsThatEndDuringItsStop(t *testing.T) {
 		before, during func(*ledger, *actor.PID)
 		lasts          bool
 	}{
-		"it waits":         {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
-		"it does not wait": {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Millisecond, func() { l.system.Root.Stop(top) }) }},
+		"it waits":             {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
+		"it stops and returns": {during: func(l *ledger, top *actor.PID) { l.system.Root.Stop(top) }},
+		"it poisons later": {during: func(l *ledger, top *actor.PID) {
+			time.AfterFunc(time.Millisecond, func() { l.system.Root.Poison(top) })
+		}},
 		"the name is taken again": {during: func(l *ledger, top *actor.PID) {
 			_ = l.system.Root.StopFuture(top).Wait()
 			time.AfterFunc(time.Millisecond, func() { _, _ = l.system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "top") })
@@ -476,7 +593,12 @@ func TestAnApplicationDismissesOnlyTheRootsThatEndDuringItsStop(t *testing.T) {
 			t.Run(fmt.Sprint(name, " after ", after), func(t *testing.T) {
 				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 					l := &ledger{t: t, system: system}
-					top, _ := system.Root.SpawnNamed(belowPlain(l.books()), "top")
+					lingers := actor.WithOnInit(func(c actor.Context) {
+						if name == "it stops and returns" {
+							c.Spawn(slowToStop().Props)
+						}
+					})
+					top, _ := system.Root.SpawnNamed(belowPlain(l.books()).Configure(lingers), "top")
 					defer system.Root.Stop(top)
 					l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
 					actorstest.Sleep(after)

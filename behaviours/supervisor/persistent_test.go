@@ -75,8 +75,9 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 	}{
 		"slow":                     {busy: 7 * time.Second, starts: 2},
 		"slower than a start":      {busy: 9 * time.Second, start: 3 * time.Second, starts: 2},
-		"hung":                     {busy: 5 * time.Minute, starts: 1, ends: true},
-		"hung, with a short start": {busy: 5 * time.Minute, start: 6 * time.Second, starts: 1, ends: true},
+		"hung":                     {busy: 5 * time.Minute, starts: 1},
+		"hung for two tries":       {busy: 50 * time.Second, starts: 2},
+		"hung, with a short start": {busy: 5 * time.Minute, start: time.Second, starts: 1, ends: true},
 		"stopped meanwhile":        {busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, starts: 1, ends: true},
 		"killed meanwhile": {
 			busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, shutdown: supervisor.BrutalKill, starts: 1, ends: true,
@@ -134,6 +135,7 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 					t.Errorf("%s: started as %s", name, got)
 				}
 			}
+			system.Root.Stop(top)
 			actorstest.Sleep(10 * time.Minute)
 		})
 	}
@@ -156,16 +158,18 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 		id             string
 		shutdown, busy time.Duration
 		restarts       int
+		period         time.Duration
 		givesUp        bool
 	}{
-		"slow":               {tree: itself, id: "top/x", busy: 7 * time.Second},
-		"killed":             {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
-		"below a plain one":  {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second},
-		"below two":          {tree: belowTwo, id: "top/x/book/book", busy: 7 * time.Second, restarts: 2},
-		"below a supervisor": {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
-		"in a first start":   {tree: deep, id: "top/x/book/book/book", busy: 7 * time.Second},
-		"hung":               {tree: itself, id: "top/x", busy: 5 * time.Minute, givesUp: true},
-		"hung and killed":    {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill, givesUp: true},
+		"slow":                           {tree: itself, id: "top/x", busy: 7 * time.Second},
+		"killed":                         {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
+		"below a plain one":              {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second},
+		"below two":                      {tree: belowTwo, id: "top/x/book/book", busy: 7 * time.Second, restarts: 2},
+		"below a supervisor":             {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
+		"in a first start":               {tree: deep, id: "top/x/book/book/book", busy: 7 * time.Second},
+		"hung":                           {tree: itself, id: "top/x", busy: 5 * time.Minute},
+		"hung, with one restart an hour": {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour, givesUp: true},
+		"hung and killed":                {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill},
 	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			var mu sync.Mutex
@@ -180,7 +184,7 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 					time.Sleep(msg)
 				}
 			}}
-			spec := supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: c.restarts, Children: []supervisor.Child{
+			spec := supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: c.restarts, Period: c.period, Children: []supervisor.Child{
 				{ID: "x", Props: c.tree(actor.PropsFromProducer(func() actor.Actor { return book })), Shutdown: c.shutdown},
 				{ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
 			}}

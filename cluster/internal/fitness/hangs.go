@@ -11,20 +11,20 @@ import (
 
 // HangAlarms names the first abandoned tree of each group on one member.
 func HangAlarms(hangs []app.Hang) []admin.Alarm {
-	return firstOfEachGroup(hangs, model.AlarmActorHung, "was abandoned")
+	return firstOfEachGroup(hangs, model.AlarmActorHung, ", and was abandoned")
 }
 
 // SlowAlarms names the first application of each group on one member whose stop, message or router takes long, and the first such router
 // that belongs to no group.
 func SlowAlarms(slow []app.Hang) []admin.Alarm {
-	return firstOfEachGroup(slow, model.AlarmActorSlow, "is waited for")
+	return firstOfEachGroup(slow, model.AlarmActorSlow, "")
 }
 
 func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm) {
 	for _, h := range hangs {
 		group, _, _ := strings.Cut(h.Instance, "/")
 		if !slices.ContainsFunc(alarms, func(a admin.Alarm) bool { return a.Unit == group }) {
-			alarms = append(alarms, groupAlarm(name, group, h.Since, h.Why+", and "+fate))
+			alarms = append(alarms, groupAlarm(name, group, h.Since, h.Why+fate))
 		}
 	}
 	return alarms
