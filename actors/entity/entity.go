@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -33,6 +34,8 @@ type Entity struct {
 	detached bool   // the slot runs the mailbox no more
 
 	held heldReplies
+
+	needsOwnName atomic.Bool // see isToBeRenamed
 
 	// These belong to the goroutine of the slot.
 	stored     Record

@@ -45,12 +45,17 @@ func (u *unit) adopt(c actor.Context) {
 	c.Set((*extension)(e))
 }
 
-// refuseName ends an actor under a substitute name, in whose tree a persistent actor has been refused. Otherwise it could run on without
-// that child. A later message starts the entity under its own name, once that is free.
-func (e *Entity) refuseName(why error) {
-	system := e.slot.unit.system
-	system.Logger().Error("an entity under a substitute name is stopped", slog.String("actor", e.pid.GetId()), slog.Any("reason", why))
-	system.Root.Stop(e.pid)
+// refuseName notes that a persistent actor has been refused below the entity's substitute name.
+func (e *Entity) refuseName(error) { e.needsOwnName.Store(true) }
+
+// isToBeRenamed reports whether the entity lacks a persistent descendant, which it would have after a start under its own name. Until that
+// name is free, a start would be in vain, and the alarm entity-stuck stands.
+func (e *Entity) isToBeRenamed() bool {
+	if !e.needsOwnName.Load() {
+		return false
+	}
+	_, isTaken := e.slot.unit.system.ProcessRegistry.GetLocal(e.slot.name())
+	return !isTaken
 }
 
 // A dispatcher gives the mailbox of an entity to the goroutine of its slot.

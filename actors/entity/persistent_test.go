@@ -68,35 +68,40 @@ func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
 	}
 }
 
-// The entity hangs for a minute, and its callers keep it from being idle.
-func TestAnEntityDoesNotRunOnWithoutItsPersistentChild(t *testing.T) {
+// The entity hangs for a minute. Then casts keep it from being idle. It leaves calls to its book.
+func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	var starts, casts atomic.Int64
 	props := actor.PropsFromFunc(func(c actor.Context) {
 		switch msg := c.Message().(type) {
 		case *actor.Started:
+			starts.Add(1)
 			_, _ = c.SpawnNamed(book, "book")
+			time.Sleep(5 * time.Millisecond)
+		case *wrapperspb.StringValue:
+			casts.Add(1)
 		case *wrapperspb.Int64Value:
 			time.Sleep(time.Duration(msg.GetValue()))
-			c.Respond(wrapperspb.String(c.Self().GetId() + "/book"))
+			c.Forward(c.ActorSystem().NewLocalPID(c.Self().GetId() + "/book"))
 		}
 	})
-	runProps(t, props, entity.Config{Timeout: time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
+	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
 		call := func(busy time.Duration) string {
 			name, _ := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
 			return name.GetValue()
 		}
 		own := call(0)
-		s.system.Root.Send(s.system.NewLocalPID(own), wrapperspb.Int64(0))
-		actorstest.Sleep(time.Second)
 		call(time.Minute)
-		for range 12 {
-			actorstest.Sleep(10 * time.Second)
-			call(0)
+		actorstest.Sleep(10 * time.Second)
+		for range 90 {
+			if err := s.Group.Cast(t.Context(), "a", wrapperspb.String("")); err != nil {
+				t.Error(err)
+			}
+			actorstest.Sleep(time.Second)
 		}
-		name := call(0)
-		if _, err := s.system.Root.RequestFuture(s.system.NewLocalPID(name), wrapperspb.Int64(0), time.Second).Result(); name != own || err != nil {
-			t.Errorf("the book is %q, want %q: %v", name, own, err)
+		if name := call(0); own == "" || name != own || starts.Load() != 3 || casts.Load() != 90 {
+			t.Errorf("the book is %q, want %q, after %d starts and %d casts", name, own, starts.Load(), casts.Load())
 		}
 	})
 }
@@ -145,7 +150,7 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	props := supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
-		{ID: "book", Props: book}, {ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
+		{ID: "book", Props: book, Start: 20 * time.Second}, {ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
 	}},
 		actor.WithOnInit(func(c actor.Context) { self.Store(c.Self()) }),
 		actor.WithContextDecorator(func(next actor.ContextDecoratorFunc) actor.ContextDecoratorFunc {

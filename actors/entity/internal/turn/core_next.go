@@ -7,6 +7,7 @@ type Key struct {
 	Abandoned bool // its actor has overrun a limit, and another has the key
 	Leaving   bool // its unit gives it up
 	Evicted   bool // its actor is to end, and another may follow
+	Renamed   bool // as Evicted, but the queue waits for the next actor, or busy callers would keep this one for ever
 	Unsettled bool // something was answered from outside of a turn, or is overdue
 	HasMail   bool // a durable message may be due, and none is queued or open
 	HasBatch  bool // finished turns wait for their write
@@ -44,7 +45,7 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 		return Rest, 0
 	case k.Unsettled:
 		return Resettle, 0
-	case k.Evicted && k.Live && len(open) == 0:
+	case (k.Evicted || k.Renamed) && k.Live && len(open) == 0:
 		return StopActor, 0
 	case k.HasMail && !k.Leaving:
 		return Fetch, 0
@@ -52,7 +53,7 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 	var holdsAll, holdsCalls, isAwaited bool
 	for _, o := range open {
 		j := o.Core()
-		holdsAll = holdsAll || j.holdsAll()
+		holdsAll = holdsAll || j.holdsAll() || (k.Renamed && !j.Postponed)
 		holdsCalls = holdsCalls || j.holdsCalls()
 		isAwaited = isAwaited || !j.Postponed
 	}
