@@ -23,7 +23,7 @@ func (journaled) Recovering() bool             { return false }
 // fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts its book.
 func fragileBooks(w *workers) *actor.Props {
 	return supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
-		{ID: "0", Props: actor.PropsFromProducer(func() actor.Actor { return journaled{w} }), Shutdown: 2 * time.Second},
+		{ID: "0", Props: actor.PropsFromProducer(func() actor.Actor { return journaled{w} }), Shutdown: 2 * time.Second, Start: 20 * time.Second},
 		{ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
 	}})
 }

@@ -17,7 +17,7 @@ import (
 //
 //  1. No persistent actor starts at or below a substitute name.
 //  2. Once one has been refused, that child is stopped and waits for its own name. The wait is part of its start.
-//  3. After maxNameWait that start fails, and the supervisor treats it as any failed start. A lapse keeps the outage from being hidden.
+//  3. After maxNameWait that start fails. It is tried again, and does not count as a restart. A lapse keeps the outage from being hidden.
 
 // nameLookEvery is the time between two looks at a name. A Watch would be answered when the holder begins to stop, which is too early.
 const nameLookEvery = 10 * time.Millisecond
@@ -157,7 +157,7 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 		process.After(ctx, nameLookEvery, w)
 		return nil, false
 	default:
-		err = fmt.Errorf("a persistent actor needs the name %s, which an abandoned one still has: %w", w.holder.name, err)
+		err = fmt.Errorf("%w %s, which an abandoned one still has: %w", errNameHeld, w.holder.name, err)
 	}
 	delete(h.nameWaits, w.rec.gen)
 	if err != nil {
@@ -176,9 +176,10 @@ func (h *shell) noteEnd(ctx actor.Context) {
 		return
 	}
 	if !h.hasStarted {
-		h.lapses.noteFailedStart(ctx.Self().GetId())
+		h.lapses.reopen(ctx.Self().GetId(), lapseProbation)
 	}
 	if !h.isToldToStop {
+		h.lapses.reopen(ctx.Self().GetId(), h.spec.Period)
 		h.lapses.noteFailure(ctx.Self().GetId())
 	}
 }

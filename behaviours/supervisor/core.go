@@ -312,7 +312,7 @@ func (s *state) refuse(c *child, reason error) []effect {
 
 // restart starts a child again, together with the siblings that the strategy names, unless there were too many restarts.
 func (s *state) restart(c *child, reason error, at time.Time) []effect {
-	n, ok := s.window.add(at)
+	n, ok := s.window.charge(reason, at)
 	if !ok {
 		if c.retry {
 			c.phase = Gone

@@ -188,6 +188,17 @@ type window struct {
 	times  []time.Time
 }
 
+// errNameHeld is in the reason of a start that has waited for the name of a persistent actor in vain.
+var errNameHeld = errors.New("a persistent actor needs the name")
+
+// charge is add, except for a start that has failed for a name. That is no fault of the child, and must not use up its siblings' restarts.
+func (w *window) charge(reason error, at time.Time) (n int, ok bool) {
+	if errors.Is(reason, errNameHeld) {
+		return 1, true
+	}
+	return w.add(at)
+}
+
 // add counts a restart at a time and returns how many there are in the period that ends then, unless they are too many.
 func (w *window) add(at time.Time) (n int, ok bool) {
 	w.times = slices.DeleteFunc(w.times, func(t time.Time) bool { return at.Sub(t) >= w.period })

@@ -274,7 +274,7 @@ func (p *pool) leaveLot(in *instance, begun bool, reason error) {
 
 func (p *pool) restart(in *instance, reason error, at time.Time) []effect {
 	id := p.template().ID
-	n, ok := p.window.add(at)
+	n, ok := p.window.charge(reason, at)
 	if !ok {
 		return p.giveUp(&IntensityError{ID: id, MaxRestarts: p.spec.MaxRestarts, Period: p.spec.Period, Reason: reason})
 	}

@@ -52,18 +52,17 @@ func DismissStoppedRoots(system *actor.ActorSystem) (stopped func()) {
 			byRoot[root] = append(byRoot[root], l)
 		}
 	}
-	dismiss := func() {
-		for root, lapses := range byRoot {
-			if !root.runs() {
-				table.dismissUnchanged(lapses)
-			}
-		}
+	if len(byRoot) == 0 {
+		return func() {}
 	}
 	return func() {
-		if len(byRoot) > 0 {
-			dismiss()
-			time.AfterFunc(rootStopGrace, dismiss)
-		}
+		time.AfterFunc(rootStopGrace, func() {
+			for root, lapses := range byRoot {
+				if !root.runs() {
+					table.dismissUnchanged(lapses)
+				}
+			}
+		})
 	}
 }
 
@@ -79,8 +78,8 @@ type lapse struct {
 }
 
 // lapseProbation is how long a lapse is remembered after the start of its child. The wait may have used up the time for the start of a
-// supervisor above the child, which is then stopped again.
-const lapseProbation = 10 * time.Minute
+// supervisor above the child, or its restarts, and so end the child after all.
+const lapseProbation = time.Hour
 
 type lapseState int
 
@@ -130,7 +129,7 @@ func lineageOf(ctx actor.Context) (names []string) {
 		return []string{self}
 	}
 	for i, c := range above {
-		if c == '/' && (i == len(above)-1 || bearerOf(ctx.ActorSystem(), above[:i]).process != nil) {
+		if c == '/' && bearerOf(ctx.ActorSystem(), above[:i]).process != nil {
 			names = append(names, above[:i])
 		}
 	}

@@ -77,15 +77,15 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder be
 func (t *lapseTable) noteStart(name string) {
 	t.editTree(name, func(l *lapse) {
 		if l.holder.name == name && l.startedAt.IsZero() {
-			l.startedAt = time.Now()
+			l.startedAt, l.holder.process = time.Now(), nil
 		}
 	})
 }
 
-// noteFailedStart takes the name of a supervisor that ends before it has started. The children on probation below it are down again.
-func (t *lapseTable) noteFailedStart(name string) {
+// reopen takes the name of a supervisor that ends. The children below it that have got their names within this time are down again.
+func (t *lapseTable) reopen(name string, within time.Duration) {
 	t.editTree(name, func(l *lapse) {
-		if l.state() != lapseOver {
+		if time.Since(l.startedAt) <= min(within, lapseProbation) {
 			l.startedAt = time.Time{}
 		}
 	})

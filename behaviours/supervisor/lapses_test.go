@@ -162,11 +162,12 @@ type ledger struct {
 
 func idle() *actor.Props { return actor.PropsFromFunc(func(actor.Context) {}) }
 
-// fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts the book, but not the children before them.
+// fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts the book, but not the children before them. The
+// start of the book times out just before its wait for a name would.
 func fragileBooks(book *actor.Props, before ...supervisor.Child) *actor.Props {
 	return supervisor.Props(supervisor.Spec{
 		Strategy: supervisor.RestForOne, MaxRestarts: 1, Period: time.Hour,
-		Children: append(before, supervisor.Child{ID: "clerk", Props: idle()}, supervisor.Child{ID: "book", Props: book}),
+		Children: append(before, supervisor.Child{ID: "clerk", Props: idle()}, supervisor.Child{ID: "book", Props: book, Start: 24900 * time.Millisecond}),
 	})
 }
 
@@ -291,9 +292,10 @@ func TestARootThatFailsItsStartLeavesALapseUnlessStartWaitSaysSo(t *testing.T) {
 			_ = system.Root.StopFuture(first).Wait()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
+			patient := supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: sleepyBook(&l.starts)}}}
 			if !waits {
 				_, _ = system.Root.SpawnNamed(l.books(), "books")
-			} else if _, err := process.StartWait(ctx, system.Root, l.books(), "books"); !errors.Is(err, actor.ErrNameExists) {
+			} else if _, err := supervisor.StartWait(ctx, system.Root, patient, "books"); !errors.Is(err, actor.ErrNameExists) {
 				t.Errorf("StartWait returns %v", err)
 			}
 			l.want(!waits)
@@ -383,13 +385,21 @@ func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
 		then  func(*ledger)
 		lasts bool
 	}{
-		"of its supervisor":               {start: 15 * time.Second, lasts: true},
-		"of nobody":                       {},
-		"of nobody, and the top gives up": {then: func(l *ledger) { l.system.Root.Stop(l.system.NewLocalPID("top/books")) }},
-		"of nobody, and a much later one fails": {then: func(l *ledger) {
-			actorstest.Sleep(6 * time.Minute)
-			l.system.Root.Stop(l.system.NewLocalPID("top/books/clerk"))
+		"of its supervisor": {start: 15 * time.Second, lasts: true},
+		"of nobody":         {},
+		"of nobody, and the top gives up later": {then: func(l *ledger) {
 			actorstest.Sleep(5 * time.Minute)
+			for range 2 {
+				l.system.Root.Stop(l.system.NewLocalPID("top/books"))
+				actorstest.Sleep(15 * time.Second)
+			}
+		}},
+		"of nobody, and a much later one fails": {then: func(l *ledger) {
+			actorstest.Sleep(40 * time.Minute)
+			l.system.Root.Stop(l.system.NewLocalPID("top/books/clerk"))
+			actorstest.Sleep(30 * time.Minute)
+			_ = l.system.Root.StopFuture(l.system.NewLocalPID("top/books")).Wait()
+			actorstest.Sleep(time.Minute)
 			_ = l.system.Root.StopFuture(l.system.NewLocalPID("top/books")).Wait()
 			actorstest.Sleep(time.Second)
 			_, _ = l.system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{
@@ -403,7 +413,7 @@ func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
 				books := supervisor.Props(supervisor.Spec{Strategy: supervisor.RestForOne, Children: []supervisor.Child{
 					{ID: "clerk", Props: idle()}, {ID: "book", Props: sleepyBook(&l.starts)}, {ID: "api", Props: actor.PropsFromFunc(slowToStart(sleepy))},
 				}})
-				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
+				top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: 1, Period: 2 * time.Minute, Children: []supervisor.Child{
 					{ID: "books", Props: books, Type: supervisor.Supervisor, Start: c.start},
 				}}), "top")
 				defer system.Root.Stop(top)
@@ -427,7 +437,9 @@ func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
 func TestAWaitForANameCostsNoSibling(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		l := &ledger{t: t, system: system}
-		books, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{Strategy: supervisor.RestForOne}, "books")
+		books, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{
+			Strategy: supervisor.RestForOne, MaxRestarts: 1, Period: time.Hour,
+		}, "books")
 		defer system.Root.Stop(books)
 		tenant, _ := supervisor.StartChild(actorstest.Context(t), system, books, supervisor.Child{ID: "tenant", Props: idle()})
 		_, _ = supervisor.StartChild(actorstest.Context(t), system, books, supervisor.Child{ID: "clerk", Props: idle()})
@@ -438,6 +450,36 @@ func TestAWaitForANameCostsNoSibling(t *testing.T) {
 		if err := process.Touch(actorstest.Context(t), system, tenant); err != nil || l.starts.Load() != 2 {
 			t.Errorf("%d starts of the book; the tenant: %v", l.starts.Load(), err)
 		}
+	})
+}
+
+// Two starts of the book time out. The clerk ends again some time after the book is back, which is one restart too many.
+func TestALapseReturnsIfItsWaitsHaveUsedUpTheRestarts(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		books := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.RestForOne, MaxRestarts: 3, Period: time.Hour, Children: []supervisor.Child{
+			{ID: "clerk", Props: idle()}, {ID: "book", Props: sleepyBook(&l.starts), Start: 10 * time.Second},
+		}}))
+		l.restartBusyBook(books, 30*time.Second)
+		l.want(false)
+		system.Root.Stop(system.NewLocalPID(books.GetId() + "/clerk"))
+		l.want(true)
+	})
+}
+
+// The application starts again at once, and its new supervisor waits for the same name.
+func TestTheStopOfAnApplicationDismissesNoLapseOfItsSuccessor(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		top, _ := system.Root.SpawnNamed(belowPlain(l.books()), "top")
+		l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
+		actorstest.Sleep(10 * time.Second)
+		stopped := supervisor.DismissStoppedRoots(system)
+		_ = system.Root.StopFuture(top).Wait()
+		stopped()
+		top, _ = system.Root.SpawnNamed(belowPlain(l.books()), "top")
+		defer system.Root.Stop(top)
+		l.want(true)
 	})
 }
 

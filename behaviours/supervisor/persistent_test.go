@@ -158,7 +158,7 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 		id             string
 		shutdown, busy time.Duration
 		restarts       int
-		period         time.Duration
+		period, start  time.Duration
 		givesUp        bool
 	}{
 		"slow":                           {tree: itself, id: "top/x", busy: 7 * time.Second},
@@ -168,7 +168,8 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 		"below a supervisor":             {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
 		"in a first start":               {tree: deep, id: "top/x/book/book/book", busy: 7 * time.Second},
 		"hung":                           {tree: itself, id: "top/x", busy: 5 * time.Minute},
-		"hung, with one restart an hour": {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour, givesUp: true},
+		"hung, with one restart an hour": {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour},
+		"hung, with a short start":       {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour, start: time.Second, givesUp: true},
 		"hung and killed":                {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill},
 	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
@@ -185,7 +186,7 @@ func TestAPersistentChildWaitsForItsName(t *testing.T) {
 				}
 			}}
 			spec := supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: c.restarts, Period: c.period, Children: []supervisor.Child{
-				{ID: "x", Props: c.tree(actor.PropsFromProducer(func() actor.Actor { return book })), Shutdown: c.shutdown},
+				{ID: "x", Props: c.tree(actor.PropsFromProducer(func() actor.Actor { return book })), Shutdown: c.shutdown, Start: c.start},
 				{ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
 			}}
 			if _, err := supervisor.StartWait(t.Context(), system.Root, spec, "top"); err != nil {
