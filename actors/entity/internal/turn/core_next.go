@@ -36,6 +36,7 @@ func Next[J Open](k Key, open, queue []J) (task Task, index int) {
 }
 
 func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
+	makesWay := k.Evicted || k.Renamed
 	switch {
 	case k.Busy:
 		return Rest, 0
@@ -45,7 +46,7 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 		return Rest, 0
 	case k.Unsettled:
 		return Resettle, 0
-	case (k.Evicted || k.Renamed) && k.Live && len(open) == 0:
+	case makesWay && k.Live && len(open) == 0:
 		return StopActor, 0
 	case k.HasMail && !k.Leaving:
 		return Fetch, 0
@@ -53,10 +54,11 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 	var holdsAll, holdsCalls, isAwaited bool
 	for _, o := range open {
 		j := o.Core()
-		holdsAll = holdsAll || j.holdsAll() || (k.Renamed && !j.Postponed)
+		holdsAll = holdsAll || j.holdsAll()
 		holdsCalls = holdsCalls || j.holdsCalls()
 		isAwaited = isAwaited || !j.Postponed
 	}
+	holdsAll = holdsAll || (k.Renamed && isAwaited)
 	for i := 0; i < len(queue) && !holdsAll; i++ {
 		if !holdsCalls || queue[i].Core().Way != Call {
 			return Serve, i
