@@ -73,7 +73,7 @@ type lapse struct {
 	holder      bearer   // the abandoned actor
 	since       time.Time
 	startedAt   time.Time // when the child started under its name; zero while it is down
-	failures    int       // how often a supervisor above the child has ended by itself
+	failures    int       // how many supervisors above the child have ended by themselves since the last wait began
 	isDismissed bool
 }
 

@@ -39,7 +39,7 @@ func drawOne[T any](t *rapid.T, from ...T) T { return rapid.SampledFrom(from).Dr
 func drawHangScene(t *rapid.T) hangScene {
 	const s = time.Second
 	scene := hangScene{
-		IsAdded: drawOne(t, false, false, true), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", ""),
+		IsAdded: drawOne(t, false, false, true), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", "eu/top", ""),
 		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, s/2, s/2, 3*time.Minute),
 	}
 	for i := range rapid.IntRange(1, 4).Draw(t, "depth") {

@@ -68,7 +68,7 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder be
 		return
 	}
 	if former := t.rows[i]; former.startedAt.IsZero() {
-		row.since, row.failures = former.since, former.failures
+		row.since = former.since
 	}
 	t.rows[i] = row
 }

@@ -381,12 +381,14 @@ func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
 		})
 	})
 	for name, c := range map[string]struct {
-		start time.Duration
-		then  func(*ledger)
-		lasts bool
+		start     time.Duration
+		byCommand bool
+		then      func(*ledger)
+		lasts     bool
 	}{
-		"of its supervisor": {start: 15 * time.Second, lasts: true},
-		"of nobody":         {},
+		"of its supervisor, by a command": {start: 15 * time.Second, byCommand: true, lasts: true},
+		"of its supervisor":               {start: 15 * time.Second, lasts: true},
+		"of nobody":                       {},
 		"of nobody, and the top gives up later": {then: func(l *ledger) {
 			actorstest.Sleep(5 * time.Minute)
 			for range 2 {
@@ -420,7 +422,12 @@ func TestALapseOutlastsAWaitThatUsesUpAStart(t *testing.T) {
 				actorstest.Sleep(time.Minute)
 				system.Root.Send(system.NewLocalPID("top/books/book"), 15*time.Second)
 				actorstest.Sleep(time.Millisecond)
-				system.Root.Stop(system.NewLocalPID("top/books"))
+				if c.byCommand {
+					_ = supervisor.TerminateChild(t.Context(), system, top, "books")
+					_, _ = supervisor.RestartChild(t.Context(), system, top, "books")
+				} else {
+					system.Root.Stop(system.NewLocalPID("top/books"))
+				}
 				actorstest.Sleep(time.Minute)
 				if l.starts.Load() != 2 {
 					t.Errorf("%d starts", l.starts.Load())

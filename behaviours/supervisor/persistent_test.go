@@ -70,13 +70,14 @@ func TestAPersistentInstanceKeepsItsNameInARestart(t *testing.T) {
 func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 	for name, c := range map[string]struct {
 		busy, start, shutdown, stopsAfter time.Duration
+		restarts                          int
 		starts                            int
 		ends                              bool
 	}{
 		"slow":                     {busy: 7 * time.Second, starts: 2},
 		"slower than a start":      {busy: 9 * time.Second, start: 3 * time.Second, starts: 2},
 		"hung":                     {busy: 5 * time.Minute, starts: 1},
-		"hung for two tries":       {busy: 50 * time.Second, starts: 2},
+		"hung for two tries":       {busy: 50 * time.Second, starts: 2, restarts: 1},
 		"hung, with a short start": {busy: 5 * time.Minute, start: time.Second, starts: 1, ends: true},
 		"stopped meanwhile":        {busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, starts: 1, ends: true},
 		"killed meanwhile": {
@@ -105,6 +106,9 @@ func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
 			})
 			template := supervisor.Child{ID: "x", Props: session, Start: c.start, Shutdown: c.shutdown}
 			spec := supervisor.Spec{Strategy: supervisor.SimpleOneForOne, MaxRestarts: 3, Children: []supervisor.Child{template}}
+			if c.restarts > 0 {
+				spec.MaxRestarts, spec.Period = c.restarts, time.Hour
+			}
 			var ups atomic.Int64
 			spec.Report = func(n supervisor.Notice) {
 				if n.What == supervisor.Started {
