@@ -145,7 +145,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	}()
 	if name != t.guard.name.id && t.guard.declared.Name != "" {
 		own := strings.TrimSuffix(name, "@"+t.guard.group())
-		props.Configure(process.WithSubstituteName(own, func(why error) { t.guard.fail(name, why) }))
+		props.Configure(process.WithSubstituteName(own, func(_ string, why error) { t.guard.fail(name, why) }))
 	}
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {

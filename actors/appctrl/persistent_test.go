@@ -2,6 +2,7 @@ package appctrl_test
 
 import (
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -88,16 +89,22 @@ func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
 type rooted struct {
 	props *actor.Props
 	root  *actor.PID
+	self  atomic.Pointer[actor.PID]
 }
 
 func (r *rooted) Start(ctx *app.Context, s app.Start) (err error) {
 	if s.Role == app.Active {
+		r.self.Store(ctx.Self())
 		r.root, err = ctx.System().Root.SpawnNamed(r.props, "tree")
 	}
 	return err
 }
 
-func (r *rooted) Receive(*app.Context, any) {}
+func (r *rooted) Receive(_ *app.Context, msg any) {
+	if busy, is := msg.(time.Duration); is {
+		time.Sleep(busy)
+	}
+}
 
 func (r *rooted) Stop(ctx *app.Context) ([]byte, error) { return nil, r.Demote(ctx) }
 
@@ -146,4 +153,21 @@ func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestTheAlarmOfATreeEndsWithTheLateStopOfAnAbandonedApplication(t *testing.T) {
+	r := &rooted{props: plainParent(fragileBooks(&workers{}))}
+	onStage(t, func(*stage) app.App { return r }, func(t *testing.T, s *stage) {
+		s.tell(s.active(2))
+		s.restartBusyBook("tree/0", 40*time.Second)
+		time.Sleep(time.Minute)
+		s.system.Root.Send(r.self.Load(), 5*time.Minute)
+		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 3})
+		for _, want := range []int{1, 0} {
+			time.Sleep(3 * time.Minute)
+			if left := supervisor.Lapses(s.system); len(left) != want {
+				t.Errorf("the lapses are %v, want %d", left, want)
+			}
+		}
+	})
 }

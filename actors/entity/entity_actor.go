@@ -45,11 +45,15 @@ func (u *unit) adopt(c actor.Context) {
 	c.Set((*extension)(e))
 }
 
-// refuseName notes that a persistent actor has been refused below the entity's substitute name.
-func (e *Entity) refuseName(error) { e.needsOwnName.Store(true) }
+// refuseName takes a persistent actor that has been refused at or below the entity's substitute name. The entity runs on without a descendant.
+func (e *Entity) refuseName(name string, _ error) {
+	if name != e.pid.GetId() {
+		e.needsOwnName.Store(true)
+		supervisor.ReportLapse(e.slot.unit.system, e.pid, name, e.slot.name())
+	}
+}
 
-// isToBeRenamed reports whether the entity lacks a persistent descendant, which it would have after a start under its own name. Until that
-// name is free, a start would be in vain, and the alarm entity-stuck stands.
+// isToBeRenamed reports whether the entity lacks a persistent descendant, which it would have after a start under its own name.
 func (e *Entity) isToBeRenamed() bool {
 	if !e.needsOwnName.Load() {
 		return false

@@ -94,7 +94,10 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		own := call(0)
 		call(time.Minute)
 		actorstest.Sleep(10 * time.Second)
-		for range 90 {
+		for i := range 90 {
+			if slow := app.SlowActors(s.system); (i == 30 || i == 80) && (len(slow) == 1) != (i == 30) {
+				t.Errorf("after %d s, the alarms are %v", i, slow)
+			}
 			if err := s.Group.Cast(t.Context(), "a", wrapperspb.String("")); err != nil {
 				t.Error(err)
 			}
@@ -102,6 +105,13 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		}
 		if name := call(0); own == "" || name != own || starts.Load() != 3 || casts.Load() != 90 {
 			t.Errorf("the book is %q, want %q, after %d starts and %d casts", name, own, starts.Load(), casts.Load())
+		}
+		call(time.Minute)
+		actorstest.Sleep(10 * time.Second)
+		_ = s.Group.Cast(t.Context(), "a", wrapperspb.String(""))
+		actorstest.Sleep(5 * time.Minute)
+		if slow := app.SlowActors(s.system); len(slow) != 1 || slow[0].Why != "actor "+strings.Replace(own, "/book", "#2/book", 1)+" is down although its predecessor has ended" {
+			t.Errorf("without a later message, the alarms are %v", slow)
 		}
 	})
 }

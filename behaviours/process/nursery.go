@@ -34,8 +34,9 @@ func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProduce
 func WithPrimedMailbox() actor.PropsOption { return hostapi.PrimeMailbox }
 
 // WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. An actor of Proto.Actor's
-// persistence then panics if its journal depends on that name, also among the named descendants. It first calls refused, which may be nil.
-func WithSubstituteName(own string, refused func(why error)) actor.PropsOption {
+// persistence then panics if its journal depends on that name, also among the named descendants. It first calls refused, which may be nil,
+// with its name.
+func WithSubstituteName(own string, refused func(name string, why error)) actor.PropsOption {
 	why := "an abandoned actor or another group has the name " + own + " on this member"
 	return hostapi.Substitute{Lasting: func(string) string { return own }, Why: why, Refused: refused}.CheckJournals
 }

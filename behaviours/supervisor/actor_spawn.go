@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -63,7 +64,7 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
 			if !h.isPersistent(rec.id) { // the panic may end the child or the supervisor before any wait
-				h.lapses.noteWait(self, h.lineage, bearerOf(system, self.GetId()+"/"+rec.id))
+				h.openLapse(self, bearerOf(system, self.GetId()+"/"+rec.id))
 			}
 			h.persistent.Store(rec.id, true)
 			rec.refused.Store(&asked)
@@ -139,8 +140,13 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 		slog.String("supervisor", ctx.Self().GetId()), slog.String("child", w.name))
 	h.nameWaits[w.rec.gen] = w
 	w.holder, w.since = bearerOf(ctx.ActorSystem(), ctx.Self().GetId()+"/"+w.name), time.Now()
-	h.lapses.noteWait(ctx.Self(), h.lineage, w.holder)
+	h.openLapse(ctx.Self(), w.holder)
 	process.After(ctx, nameLookEvery, w)
+}
+
+// openLapse records that a child needs the name of holder. Any goroutine may call it.
+func (h *shell) openLapse(self *actor.PID, holder bearer) {
+	h.lapses.open(self, slices.Concat(h.lineage, []string{holder.name}), holder)
 }
 
 // lookForName spawns the child if its name is free. It returns an event if the spawn has failed.

@@ -78,6 +78,7 @@ type child struct {
 	held   uint64 // Waiting until this hold is over
 	retry  bool   // Waiting for its turn to be tried again
 	dying  bool   // Stopping by itself after a panic, which has been dealt with
+	waiver waiver
 
 	added    bool           // by a StartChild that has not succeeded yet
 	starters []process.From // wait for it to start
@@ -312,7 +313,10 @@ func (s *state) refuse(c *child, reason error) []effect {
 
 // restart starts a child again, together with the siblings that the strategy names, unless there were too many restarts.
 func (s *state) restart(c *child, reason error, at time.Time) []effect {
-	n, ok := s.window.charge(reason, at)
+	n, ok := 1, true
+	if !c.retry || !c.waiver.covers(reason, at) {
+		n, ok = s.window.add(at)
+	}
 	if !ok {
 		if c.retry {
 			c.phase = Gone

@@ -191,12 +191,17 @@ type window struct {
 // errNameHeld is in the reason of a start that has waited for the name of a persistent actor in vain.
 var errNameHeld = errors.New("a persistent actor needs the name")
 
-// charge is add, except for a start that has failed for a name. That is no fault of the child, and must not use up its siblings' restarts.
-func (w *window) charge(reason error, at time.Time) (n int, ok bool) {
-	if errors.Is(reason, errNameHeld) {
-		return 1, true
+// A waiver is the time of a child's last try that did not count as a restart.
+type waiver struct{ at time.Time }
+
+// covers reports whether a failed start is tried again without counting, because it has waited for a name. That is no fault of the child,
+// and must not use up its siblings' restarts. One that follows the last too closely has not waited, but only repeats the error.
+func (w *waiver) covers(reason error, at time.Time) bool {
+	if !errors.Is(reason, errNameHeld) || at.Sub(w.at) < maxNameWait/2 {
+		return false
 	}
-	return w.add(at)
+	w.at = at
+	return true
 }
 
 // add counts a restart at a time and returns how many there are in the period that ends then, unless they are too many.

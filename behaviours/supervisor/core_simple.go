@@ -20,6 +20,7 @@ type instance struct {
 	again    bool   // restarted: a failed start is tried again
 	known    string // while it is restarted: the PID of its last incarnation that had started
 	hold     uint64 // the back-off before it is started again, which may begin while it is dying; zero for none
+	waiver   waiver
 	reason   error
 	stoppers []process.From
 }
@@ -246,7 +247,7 @@ func (p *pool) ended(in *instance, started bool, reason error, at time.Time) (fx
 	case !begun && isIgnore(reason), !begun && !retry, in.late && !in.again:
 		return fx
 	case retry, p.template().Restart.again(process.EndingOf(reason)):
-		return append(fx, p.restart(in, reason, at)...)
+		return append(fx, p.restart(in, reason, at, retry)...)
 	default:
 		return append(fx, p.concluded(reason)...)
 	}
@@ -272,9 +273,12 @@ func (p *pool) leaveLot(in *instance, begun bool, reason error) {
 	}
 }
 
-func (p *pool) restart(in *instance, reason error, at time.Time) []effect {
+func (p *pool) restart(in *instance, reason error, at time.Time, isRetry bool) []effect {
 	id := p.template().ID
-	n, ok := p.window.charge(reason, at)
+	n, ok := 1, true
+	if !isRetry || !in.waiver.covers(reason, at) {
+		n, ok = p.window.add(at)
+	}
 	if !ok {
 		return p.giveUp(&IntensityError{ID: id, MaxRestarts: p.spec.MaxRestarts, Period: p.spec.Period, Reason: reason})
 	}

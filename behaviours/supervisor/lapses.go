@@ -16,9 +16,9 @@ import (
 // The record ends when the child has started under that name, or when its owner has stopped it on purpose. Neither the start of a
 // supervisor nor the end of a parent proves one of these: the first may lack the child, and the second may follow from the wait.
 
-// A Lapse is a persistent actor that is down because its supervisor has waited for its name in vain.
+// A Lapse is a persistent actor that has been down for 25 s because an abandoned actor had the name that it needs.
 type Lapse struct {
-	Supervisor *actor.PID // the very pointer that the last supervisor to wait had as its own
+	Supervisor *actor.PID // the very pointer that the last supervisor to wait, or the root of ReportLapse, had as its own
 	Name       string     // the name of the persistent actor, or of its ancestor that is the supervisor's child
 	Since      time.Time  // when the first wait began
 	IsHeld     bool       // the abandoned actor still has the name
@@ -28,10 +28,16 @@ type Lapse struct {
 func Lapses(system *actor.ActorSystem) (due []Lapse) {
 	for _, l := range lapseTableOf(system).all() {
 		if l.state() == lapseDue {
-			due = append(due, Lapse{Supervisor: l.supervisor, Name: l.holder.name, Since: l.since, IsHeld: l.holder.lives()})
+			due = append(due, Lapse{Supervisor: l.supervisor, Name: l.name(), Since: l.since, IsHeld: l.holder.lives()})
 		}
 	}
 	return due
+}
+
+// ReportLapse records that an actor below root is down, because root runs beside an abandoned actor that has the name held. A member calls it
+// for its entities; programs have no use for it.
+func ReportLapse(system *actor.ActorSystem, root *actor.PID, name, held string) {
+	lapseTableOf(system).open(root, []string{root.GetId(), name}, bearerOf(system, held))
 }
 
 // DismissLapses says that the actor with this name, and all below it, are no longer wanted. Their lapses end when no abandoned actor has
@@ -88,6 +94,8 @@ const (
 	lapseLatent                   // no alarm stands yet, or for the time being
 	lapseDue                      // the alarm stands
 )
+
+func (l lapse) name() string { return l.lineage[len(l.lineage)-1] }
 
 func (l lapse) state() lapseState { return l.stateAt(time.Now(), l.holder.lives()) }
 

@@ -14,7 +14,7 @@ import (
 // A lapseTable has the lapses of one actor system.
 type lapseTable struct {
 	system *actor.ActorSystem
-	isUsed atomic.Bool // a supervisor has waited; until then, the start of a child takes no lock
+	isUsed atomic.Bool // a lapse has been opened; until then, the start of a child takes no lock
 
 	mu   sync.Mutex
 	rows []lapseRow // by key, so that the lapses of a tree are adjacent
@@ -50,8 +50,8 @@ func lapseTableOf(system *actor.ActorSystem) *lapseTable {
 	return table
 }
 
-// noteWait records that a supervisor needs the name of holder.
-func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder bearer) {
+// open records that the last actor of a lineage is down because of holder.
+func (t *lapseTable) open(supervisor *actor.PID, lineage []string, holder bearer) {
 	if !t.isUsed.Swap(true) {
 		t.system.EventStream.Subscribe(t.noteDeadLetter)
 	}
@@ -60,8 +60,8 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder be
 	if len(t.rows) == cap(t.rows) { // nothing else does it without a member
 		t.dropOver()
 	}
-	lineage = append(slices.Clip(lineage), holder.name)
-	row := lapseRow{key: holder.name + "/", lapse: lapse{supervisor: supervisor, lineage: lineage, holder: holder, since: time.Now()}}
+	l := lapse{supervisor: supervisor, lineage: lineage, holder: holder, since: time.Now()}
+	row := lapseRow{key: l.name() + "/", lapse: l}
 	i, exists := t.find(row.key)
 	if !exists {
 		t.rows = slices.Insert(t.rows, i, row)
@@ -76,7 +76,7 @@ func (t *lapseTable) noteWait(supervisor *actor.PID, lineage []string, holder be
 // noteStart takes the name of a child that has started.
 func (t *lapseTable) noteStart(name string) {
 	t.editTree(name, func(l *lapse) {
-		if l.holder.name == name && l.startedAt.IsZero() {
+		if l.name() == name && l.startedAt.IsZero() {
 			l.startedAt, l.holder.process = time.Now(), nil
 		}
 	})
@@ -115,7 +115,7 @@ func (t *lapseTable) dismiss(name string) {
 // dismissUnchanged takes earlier copies of lapses. It dismisses those that have had no failure and no other supervisor since.
 func (t *lapseTable) dismissUnchanged(earlier []lapse) {
 	for _, was := range earlier {
-		t.editTree(was.holder.name, func(l *lapse) {
+		t.editTree(was.name(), func(l *lapse) {
 			l.isDismissed = l.isDismissed || (l.supervisor == was.supervisor && l.failures == was.failures)
 		})
 	}

@@ -460,6 +460,43 @@ func TestAWaitForANameCostsNoSibling(t *testing.T) {
 	})
 }
 
+// A worker has the error of a wait for a name. After its first start it fails with that, in its start or later.
+func TestAChildThatOnlyRepeatsTheErrorOfAWaitUsesUpItsRestarts(t *testing.T) {
+	for _, strategy := range []supervisor.Strategy{supervisor.OneForOne, supervisor.SimpleOneForOne} {
+		for after, want := range map[time.Duration]int64{0: 4, time.Minute: 3} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				books := system.Root.Spawn(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: sleepyBook(&l.starts)}}}))
+				defer system.Root.Stop(books)
+				held := l.restartByCommand(books, time.Minute)
+				var starts atomic.Int64
+				worker := actor.PropsFromFunc(func(c actor.Context) {
+					switch c.Message().(type) {
+					case *actor.Started:
+						if n := starts.Add(1); after == 0 && n > 1 && n < 100 {
+							panic(held)
+						}
+						c.SetReceiveTimeout(time.Minute)
+					case *actor.ReceiveTimeout:
+						panic(held)
+					}
+				})
+				top := system.Root.Spawn(supervisor.Props(supervisor.Spec{
+					Strategy: strategy, MaxRestarts: 2, Period: time.Hour, Children: []supervisor.Child{{ID: "worker", Props: worker}},
+				}))
+				defer system.Root.Stop(top)
+				if strategy == supervisor.SimpleOneForOne {
+					_, _ = supervisor.StartOne(t.Context(), system, top, nil)
+				}
+				actorstest.Sleep(10 * time.Minute)
+				if starts.Load() != want {
+					t.Errorf("%v, failing after %v: %d starts, want %d", strategy, after, starts.Load(), want)
+				}
+			})
+		}
+	}
+}
+
 // Two starts of the book time out. The clerk ends again some time after the book is back, which is one restart too many.
 func TestALapseReturnsIfItsWaitsHaveUsedUpTheRestarts(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {

@@ -21,7 +21,7 @@ type Substitute struct {
 	// Why says how the actor has come by its name, and what the user can do.
 	Why string
 	// Refused, unless it is nil, is called before an actor panics for its name.
-	Refused func(why error)
+	Refused func(name string, why error)
 }
 
 // CheckJournals is an option that applies the rule of Substitute to an actor and its named descendants.
@@ -104,7 +104,7 @@ func (p *checkedProvider) check(name string) {
 	why := fmt.Errorf("the persistent actor %s could lose its state: its journal goes by its name, and %s; "+
 		"use a provider that ignores the name, or give each group its own actor name", name, p.substitute.Why)
 	if p.substitute.Refused != nil {
-		p.substitute.Refused(why)
+		p.substitute.Refused(name, why)
 	}
 	panic(why)
 }

@@ -7,7 +7,7 @@ type Key struct {
 	Abandoned bool // its actor has overrun a limit, and another has the key
 	Leaving   bool // its unit gives it up
 	Evicted   bool // its actor is to end, and another may follow
-	Renamed   bool // as Evicted, but the queue waits for the next actor, or busy callers would keep this one for ever
+	Renamed   bool // its actor is to end as soon as a job can start the next one
 	Unsettled bool // something was answered from outside of a turn, or is overdue
 	HasMail   bool // a durable message may be due, and none is queued or open
 	HasBatch  bool // finished turns wait for their write
@@ -36,7 +36,7 @@ func Next[J Open](k Key, open, queue []J) (task Task, index int) {
 }
 
 func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
-	makesWay := k.Evicted || k.Renamed
+	makesWay := k.Evicted || (k.Renamed && len(queue) > 0)
 	switch {
 	case k.Busy:
 		return Rest, 0
@@ -58,7 +58,6 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 		holdsCalls = holdsCalls || j.holdsCalls()
 		isAwaited = isAwaited || !j.Postponed
 	}
-	holdsAll = holdsAll || (k.Renamed && isAwaited)
 	for i := 0; i < len(queue) && !holdsAll; i++ {
 		if !holdsCalls || queue[i].Core().Way != Call {
 			return Serve, i
