@@ -83,7 +83,7 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 			casts.Add(1)
 		case *wrapperspb.Int64Value:
 			time.Sleep(time.Duration(msg.GetValue()))
-			c.Forward(c.ActorSystem().NewLocalPID(c.Self().GetId() + "/book"))
+			c.RequestWithCustomSender(c.ActorSystem().NewLocalPID(c.Self().GetId()+"/book"), wrapperspb.Int64(0), c.Sender())
 		}
 	})
 	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
