@@ -150,7 +150,7 @@ type watchedParent struct {
 
 func (w watchedParent) StopChildren(children ...*actor.PID) {
 	for _, child := range children {
-		if isRouter(w.system, child) {
+		if isRouter(w.system, child) || hasLeftItsHead(w.system, child) {
 			w.play.differs(routerEnds)
 		}
 	}
@@ -159,7 +159,8 @@ func (w watchedParent) StopChildren(children ...*actor.PID) {
 
 // RestartChildren pauses afterwards. A restarted router fails at once, which would race with the parent's next message.
 func (w watchedParent) RestartChildren(children ...*actor.PID) {
-	if slices.ContainsFunc(children, func(child *actor.PID) bool { return isStoppingRouter(w.system, child) }) {
+	isStopping := func(child *actor.PID) bool { return isStoppingRouter(w.system, child) || hasLeftItsHead(w.system, child) }
+	if slices.ContainsFunc(children, isStopping) {
 		w.play.differs(stopPanics)
 	}
 	w.Supervisor.RestartChildren(children...)
@@ -175,6 +176,13 @@ func isRouter(system *actor.ActorSystem, pid *actor.PID) bool {
 func isStoppingRouter(system *actor.ActorSystem, pid *actor.PID) bool {
 	process, _ := system.ProcessRegistry.Get(pid)
 	return isRouter(system, pid) && reflect.ValueOf(process).Elem().FieldByName("stopping").Int() != 0
+}
+
+// hasLeftItsHead reports whether the stop of a router has given up. After 10 s it frees the router's name, although the head lives on.
+func hasLeftItsHead(system *actor.ActorSystem, pid *actor.PID) bool {
+	_, isNamed := system.ProcessRegistry.Get(pid)
+	_, hasHead := system.ProcessRegistry.GetLocal(pid.GetId() + "/router")
+	return hasHead && !isNamed
 }
 
 var options = map[string]option{
