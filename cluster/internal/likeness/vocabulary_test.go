@@ -159,7 +159,9 @@ func (w watchedParent) StopChildren(children ...*actor.PID) {
 
 // RestartChildren pauses afterwards. A restarted router fails at once, which would race with the parent's next message.
 func (w watchedParent) RestartChildren(children ...*actor.PID) {
-	isStopping := func(child *actor.PID) bool { return isStoppingRouter(w.system, child) || hasLeftItsHead(w.system, child) }
+	isStopping := func(child *actor.PID) bool {
+		return isStoppingRouter(w.system, child) || hasLeftItsHead(w.system, child)
+	}
 	if slices.ContainsFunc(children, isStopping) {
 		w.play.differs(stopPanics)
 	}
