@@ -2,7 +2,6 @@ package app
 
 import (
 	"errors"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -11,35 +10,48 @@ import (
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// SlowActors returns the routers that have been ending for 10 s, and the persistent actors that are down for lack of their names. One that
-// is in no tree of Props has no Instance. A member raises the alarm actor-slow for them; programs have no use for it.
+// SlowActors returns the routers that have been ending for 10 s. One that is in no tree of Props has no Instance. A member raises the alarm
+// actor-slow for them; programs have no use for it.
 func SlowActors(system *actor.ActorSystem) (slow []Hang) {
-	add := func(pid *actor.PID, since time.Time, why string) {
-		switch g := guardBehind(pid); {
-		case g == nil:
-			slow = append(slow, Hang{Since: since, Why: why})
-		case !g.tree.stopping.Load(): // the stop of a tree has alarms of its own
-			slow = append(slow, Hang{Instance: g.role().Instance(), Since: since, Why: why})
-		}
-	}
-	for _, lapse := range supervisor.Lapses(system) {
-		if g := guardBehind(lapse.Supervisor); g != nil && g.tree.stopping.Load() {
-			supervisor.DismissLapses(system, lapse.Name)
-		}
-		why := "although its predecessor has ended"
-		if lapse.IsHeld {
-			why = "because its predecessor still hangs"
-		}
-		add(lapse.Supervisor, lapse.Since, "actor "+lapse.Name+" is down "+why)
-	}
 	for _, router := range process.SlowRouters(system) {
 		why := "router " + router.PID.GetId() + " is slow to stop"
 		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
 			why += " after a worker's failure"
 		}
-		add(router.PID, router.Since, why)
+		if instance, isStopping := treeBehind(router.PID); !isStopping { // the stop of a tree has alarms of its own
+			slow = append(slow, Hang{Instance: instance, Since: router.Since, Why: why})
+		}
 	}
 	return slow
+}
+
+// DownActors returns the persistent actors that are down for lack of their names, and dismisses those whose tree of Props has stopped. One
+// that is in no such tree has no Instance. A member raises the alarm actor-down for them; programs have no use for it.
+func DownActors(system *actor.ActorSystem) (down []Hang) {
+	for _, lapse := range supervisor.Lapses(system) {
+		why := "although its predecessor has ended"
+		if lapse.IsHeld {
+			why = "because its predecessor still hangs"
+		}
+		if instance, isStopping := treeBehind(lapse.Waiter); isStopping {
+			lapse.Dismiss(system)
+		} else {
+			down = append(down, Hang{Instance: instance, Since: lapse.Since, Why: "actor " + lapse.Name + " is down " + why})
+		}
+	}
+	return down
+}
+
+// treeBehind returns the instance whose tree has pinned a PID, or "".
+func treeBehind(pid *actor.PID) (instance string, isStopping bool) {
+	switch g := guardBehind(pid); {
+	case g == nil:
+		return "", false
+	case g.tree.stopping.Load():
+		return "", true
+	default:
+		return g.role().Instance(), false
+	}
 }
 
 // guardBehind returns the guard of the tree that has pinned a PID, or nil.

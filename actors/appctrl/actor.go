@@ -15,7 +15,6 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // A Config describes one instance and its rules. Instance, App and Lease must be set.
@@ -212,8 +211,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case revoke:
 		h.role.leave()
 	case leaveRole:
-		left := supervisor.DismissStoppedRoots(h.system) // before the role ends, at which the application may stop its actors
-		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, left: left, drained: h.role.depart(fx.Manner, &h.cfg.Limits)})
+		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drained: h.role.depart(fx.Manner, &h.cfg.Limits)})
 	case maintain:
 		ctx.Send(h.inst, &fx)
 	case follow:

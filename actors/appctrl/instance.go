@@ -15,7 +15,6 @@ import (
 	"github.com/gendac/gendac/actors/health"
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 type (
@@ -42,8 +41,6 @@ type (
 		by  exit
 		// drained ends the role, if that is still held for the work under way. Otherwise it is nil.
 		drained func() (dropped int)
-		// left is called when the application's callback has returned.
-		left func()
 	}
 )
 
@@ -100,7 +97,6 @@ func (i *instance) Receive(c actor.Context) {
 		i.leave(c, msg)
 	case *actor.Stopping: // abandoned or killed: a started value still gets its Stop
 		if i.entered {
-			defer supervisor.DismissStoppedRoots(c.ActorSystem())()
 			if _, err := i.stop(); err != nil {
 				i.ctx.Logger().Warn("stop of a discarded instance failed", slog.Any("err", err))
 			}
@@ -194,7 +190,6 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 	case msg.by != byDetach || !i.detach():
 		done.Handover, err = i.stop()
 	}
-	msg.left()
 	if tree := leaving.Tree(); tree != nil {
 		done.Dropped = max(done.Dropped, tree.Lost())
 	}

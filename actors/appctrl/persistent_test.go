@@ -1,8 +1,8 @@
 package appctrl_test
 
 import (
+	"cmp"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,9 +49,9 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		var w workers
 		onTree(t, supervised(c.parent(fragileBooks(&w))), func(t *testing.T, s *stage) {
 			wantAlarm := func(when string, want bool) {
-				slow := appctrl.Slow(s.system)
-				if stands := len(slow) == 1 && slow[0].Instance == "pair/switch" && strings.Contains(slow[0].Why, id+"/0 is down"); stands != want || len(slow) > 1 {
-					t.Errorf("%s, %s: %v", name, when, slow)
+				down := app.DownActors(s.system)
+				if stands := len(down) == 1 && down[0].Instance == "pair/switch" && strings.Contains(down[0].Why, id+"/0 is down"); stands != want || len(down) > 1 {
+					t.Errorf("%s, %s: %v", name, when, down)
 				}
 			}
 			s.tell(s.active(2))
@@ -79,38 +79,36 @@ func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
 		time.Sleep(time.Second)
-		if slow := appctrl.Slow(s.system); len(slow) > 0 {
-			t.Errorf("the alarms are %v", slow)
+		if down := app.DownActors(s.system); len(down) > 0 {
+			t.Errorf("the alarms are %v", down)
 		}
 	})
 }
 
 // A rooted application spawns a tree on Root, and stops it when it leaves the active role.
 type rooted struct {
-	props *actor.Props
-	root  *actor.PID
-	self  atomic.Pointer[actor.PID]
+	props     *actor.Props
+	root      *actor.PID
+	dismisses bool
 }
 
 func (r *rooted) Start(ctx *app.Context, s app.Start) (err error) {
 	if s.Role == app.Active {
-		r.self.Store(ctx.Self())
 		r.root, err = ctx.System().Root.SpawnNamed(r.props, "tree")
 	}
 	return err
 }
 
-func (r *rooted) Receive(_ *app.Context, msg any) {
-	if busy, is := msg.(time.Duration); is {
-		time.Sleep(busy)
-	}
-}
+func (*rooted) Receive(*app.Context, any) {}
 
 func (r *rooted) Stop(ctx *app.Context) ([]byte, error) { return nil, r.Demote(ctx) }
 
 func (r *rooted) Demote(ctx *app.Context) error {
 	if root := r.root; root != nil {
 		r.root = nil
+		if r.dismisses {
+			defer supervisor.DismissLapses(ctx.System(), root.GetId())
+		}
 		return ctx.System().Root.StopFuture(root).Wait()
 	}
 	return nil
@@ -130,44 +128,29 @@ func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		app    func() app.App
-		isLoud bool // the application fails, and starts again
+		books  string // "tree/0" if empty
+		isLoud bool   // the application fails, and starts again
 	}{
-		"a root that runs on": {app: func() app.App { return &rooted{props: plainParent(books())} }},
-		"a root that ends":    {app: func() app.App { return &rooted{props: endingWithBooks()} }},
+		"a root that runs on": {app: func() app.App { return &rooted{props: plainParent(books()), dismisses: true} }},
+		"a root that ends":    {app: func() app.App { return &rooted{props: endingWithBooks(), dismisses: true} }},
+		"a root supervisor":   {app: func() app.App { return &rooted{props: supervised(plainParent(books()))} }, books: "tree/0/0"},
 		"a top that runs on":  {app: app.Props("tree", plainParent(books()))},
 		"a top that ends":     {app: app.Props("tree", endingWithBooks()), isLoud: true},
 	} {
 		for _, next := range []appctrl.Want{appctrl.Absent, appctrl.Standby} {
 			onStage(t, func(*stage) app.App { return c.app() }, func(t *testing.T, s *stage) {
 				s.tell(s.active(2))
-				s.restartBusyBook("tree/0", 40*time.Second)
+				s.restartBusyBook(cmp.Or(c.books, "tree/0"), 40*time.Second)
 				time.Sleep(2 * time.Minute)
-				if slow := appctrl.Slow(s.system); (len(slow) == 0) != c.isLoud {
-					t.Errorf("%s: the alarms are %v", name, slow)
+				if down := app.DownActors(s.system); (len(down) == 0) != c.isLoud {
+					t.Errorf("%s: the alarms are %v", name, down)
 				}
 				s.tell(appctrl.Goal{Want: next, Epoch: 3})
 				time.Sleep(2 * time.Second)
-				if slow, left := appctrl.Slow(s.system), supervisor.Lapses(s.system); len(slow)+len(left) > 0 {
-					t.Errorf("%s, %v: the alarms are %v, and the lapses %v", name, next, slow, left)
+				if down, left := app.DownActors(s.system), supervisor.Lapses(s.system); len(down)+len(left) > 0 {
+					t.Errorf("%s, %v: the alarms are %v, and the lapses %v", name, next, down, left)
 				}
 			})
 		}
 	}
-}
-
-func TestTheAlarmOfATreeEndsWithTheLateStopOfAnAbandonedApplication(t *testing.T) {
-	r := &rooted{props: plainParent(fragileBooks(&workers{}))}
-	onStage(t, func(*stage) app.App { return r }, func(t *testing.T, s *stage) {
-		s.tell(s.active(2))
-		s.restartBusyBook("tree/0", 40*time.Second)
-		time.Sleep(time.Minute)
-		s.system.Root.Send(r.self.Load(), 5*time.Minute)
-		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 3})
-		for _, want := range []int{1, 0} {
-			time.Sleep(3 * time.Minute)
-			if left := supervisor.Lapses(s.system); len(left) != want {
-				t.Errorf("the lapses are %v, want %d", left, want)
-			}
-		}
-	})
 }

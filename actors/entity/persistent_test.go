@@ -95,8 +95,8 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		call(time.Minute)
 		actorstest.Sleep(10 * time.Second)
 		for i := range 90 {
-			if slow := app.SlowActors(s.system); (i == 30 || i == 80) && (len(slow) == 1) != (i == 30) {
-				t.Errorf("after %d s, the alarms are %v", i, slow)
+			if down := app.DownActors(s.system); (i == 30 || i == 80) && (len(down) == 1) != (i == 30) {
+				t.Errorf("after %d s, the alarms are %v", i, down)
 			}
 			if err := s.Group.Cast(t.Context(), "a", wrapperspb.String("")); err != nil {
 				t.Error(err)
@@ -110,8 +110,8 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		actorstest.Sleep(10 * time.Second)
 		_ = s.Group.Cast(t.Context(), "a", wrapperspb.String(""))
 		actorstest.Sleep(5 * time.Minute)
-		if slow := app.SlowActors(s.system); len(slow) != 1 || slow[0].Why != "actor "+strings.Replace(own, "/book", "#2/book", 1)+" is down although its predecessor has ended" {
-			t.Errorf("without a later message, the alarms are %v", slow)
+		if down := app.DownActors(s.system); len(down) != 1 || down[0].Why != "actor "+strings.Replace(own, "/book", "#2/book", 1)+" is down although its predecessor has ended" {
+			t.Errorf("without a later message, the alarms are %v", down)
 		}
 	})
 }
@@ -144,10 +144,10 @@ func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
 			}()
 			for i, want := range alarms {
 				actorstest.Sleep(75 * time.Second)
-				slow := app.SlowActors(s.system)
-				stands := len(slow) == 1 && strings.Contains(slow[0].Why, books.GetId()+"/book is down") && strings.Contains(slow[0].Why, want)
-				if want == "" && len(slow) > 0 || want != "" && !stands {
-					t.Errorf("idle for %v, look %d: %v; want %q", idle, i, slow, want)
+				down := app.DownActors(s.system)
+				stands := len(down) == 1 && strings.Contains(down[0].Why, books.GetId()+"/book is down") && strings.Contains(down[0].Why, want)
+				if want == "" && len(down) > 0 || want != "" && !stands {
+					t.Errorf("idle for %v, look %d: %v; want %q", idle, i, down, want)
 				}
 			}
 		})
@@ -175,8 +175,8 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 		s.system.Root.Stop(s.system.NewLocalPID(books.GetId() + "/clerk"))
 		for _, want := range []int{1, 0} {
 			actorstest.Sleep(75 * time.Second)
-			if slow := app.SlowActors(s.system); len(slow) != want {
-				t.Errorf("the alarms are %v, want %d", slow, want)
+			if down := app.DownActors(s.system); len(down) != want {
+				t.Errorf("the alarms are %v, want %d", down, want)
 			}
 		}
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/extensions"
 
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 	outcomes "github.com/gendac/gendac/behaviours/outcome"
 	"github.com/gendac/gendac/behaviours/sched"
 )
@@ -52,30 +53,13 @@ type plane struct {
 	gate     sched.Gate
 }
 
-var (
-	planeID = extensions.NextExtensionID()
-	// planes guards the extension slot: protoactor's table of extensions is not synchronised.
-	planes sync.RWMutex
-)
+var planeID = extensions.NextExtensionID()
 
 // ExtensionID places the plane among protoactor's extensions.
 func (p *plane) ExtensionID() extensions.ExtensionID { return planeID }
 
 func planeOf(system *actor.ActorSystem) *plane {
-	planes.RLock()
-	p, ok := system.Extensions.Get(planeID).(*plane)
-	planes.RUnlock()
-	if ok {
-		return p
-	}
-	planes.Lock()
-	defer planes.Unlock()
-	if p, ok := system.Extensions.Get(planeID).(*plane); ok {
-		return p
-	}
-	p = newPlane(system, randomNonZero())
-	system.Extensions.Register(p)
-	return p
+	return hostapi.ExtensionOf(system, planeID, func(system *actor.ActorSystem) *plane { return newPlane(system, randomNonZero()) })
 }
 
 func newPlane(system *actor.ActorSystem, incarnation uint64) *plane {

@@ -73,7 +73,8 @@ type shell struct {
 	nameWaits    map[uint64]*nameWait // by gen
 	lapses       *lapseTable
 	removals     map[process.From]string // the names of the children that unanswered commands terminate or delete
-	lineage      []string                // as at its start: an abandoned supervisor may outlive its ancestors
+	line         lineage
+	bornAt       time.Time
 	hasStarted   bool
 	isToldToStop bool
 }
@@ -103,7 +104,8 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 		timers:    make(map[uint64]func()),
 		lapses:    lapseTableOf(ctx.ActorSystem()),
 		removals:  make(map[process.From]string),
-		lineage:   lineageOf(ctx),
+		line:      lineageOf(ctx),
+		bornAt:    time.Now(),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
@@ -210,6 +212,7 @@ func (h *shell) forget(rec *record) {
 	h.current.remove(rec.gen)
 	rec.lose()
 	h.left = rec
+	h.lapses.noteParent(rec.child.PID.GetId(), h.line)
 }
 
 func (h *shell) perform(ctx actor.Context, f effect) {

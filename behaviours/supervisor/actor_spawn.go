@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -146,7 +145,7 @@ func (h *shell) awaitName(ctx actor.Context, w *nameWait) {
 
 // openLapse records that a child needs the name of holder. Any goroutine may call it.
 func (h *shell) openLapse(self *actor.PID, holder bearer) {
-	h.lapses.open(self, slices.Concat(h.lineage, []string{holder.name}), holder)
+	h.lapses.open(self, h.line.with(holder.name), holder)
 }
 
 // lookForName spawns the child if its name is free. It returns an event if the spawn has failed.
@@ -177,15 +176,12 @@ func (h *shell) lookForName(ctx actor.Context, w *nameWait) (event, bool) {
 func (h *shell) noteEnd(ctx actor.Context) {
 	self, isBehaviour := ctx.Actor().(interface{ IsStartAwaited() bool })
 	isKnownToOwner := h.isToldToStop || (isBehaviour && self.IsStartAwaited())
-	if isRoot := len(h.lineage) == 1; isRoot && isKnownToOwner {
-		h.lapses.dismiss(ctx.Self().GetId())
-		return
-	}
-	if !h.hasStarted {
-		h.lapses.reopen(ctx.Self().GetId(), lapseProbation)
-	}
-	if !h.isToldToStop {
-		h.lapses.reopen(ctx.Self().GetId(), h.spec.Period)
-		h.lapses.noteFailure(ctx.Self().GetId())
+	switch name := h.line.name(); {
+	case h.line.hasRoot(name) && isKnownToOwner:
+		h.lapses.dismissRoot(name)
+	case !h.hasStarted:
+		h.lapses.reopen(name, h.bornAt)
+	case !h.isToldToStop:
+		h.lapses.reopen(name, time.Now().Add(-min(h.spec.Period, time.Since(h.bornAt))))
 	}
 }

@@ -3,7 +3,6 @@ package supervisor
 import (
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -126,9 +125,7 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 		return cmd, true
 	case terminatePID:
 		cmd.asker = ask
-		if strings.HasPrefix(cmd.text, ctx.Self().GetId()+"/") {
-			h.removals[req.From] = cmd.text
-		}
+		h.removals[req.From] = cmd.text
 		h.identify(ctx, &cmd)
 		return cmd, true
 	case asked:
@@ -146,7 +143,7 @@ func (h *shell) answer(f answer) {
 	if name, isRemoval := h.removals[f.ask]; isRemoval {
 		delete(h.removals, f.ask)
 		if f.err == nil || errors.Is(f.err, ErrNotFound) { // a Temporary child is forgotten at its end
-			h.lapses.dismiss(name)
+			h.lapses.dismissChild(h.line.name(), name)
 		}
 	}
 	var refused *CommandError

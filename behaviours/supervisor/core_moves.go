@@ -191,17 +191,14 @@ type window struct {
 // errNameHeld is in the reason of a start that has waited for the name of a persistent actor in vain.
 var errNameHeld = errors.New("a persistent actor needs the name")
 
-// A waiver is the time of a child's last try that did not count as a restart.
-type waiver struct{ at time.Time }
-
-// covers reports whether a failed start is tried again without counting, because it has waited for a name. That is no fault of the child,
-// and must not use up its siblings' restarts. One that follows the last too closely has not waited, but only repeats the error.
-func (w *waiver) covers(reason error, at time.Time) bool {
-	if !errors.Is(reason, errNameHeld) || at.Sub(w.at) < maxNameWait/2 {
-		return false
+// addUnlessWaited is add, but does not count a retry of a start that has waited for a name in vain. That is no fault of the child, and must
+// not use up its siblings' restarts. A failure that follows the child's lastWait too closely has not waited, but only repeats the error.
+func (w *window) addUnlessWaited(isRetry bool, reason error, at time.Time, lastWait *time.Time) (n int, ok bool) {
+	if !isRetry || !errors.Is(reason, errNameHeld) || at.Sub(*lastWait) < maxNameWait/2 {
+		return w.add(at)
 	}
-	w.at = at
-	return true
+	*lastWait = at
+	return 1, true
 }
 
 // add counts a restart at a time and returns how many there are in the period that ends then, unless they are too many.

@@ -18,7 +18,7 @@ import (
 // A hangScene is a book below a drawn line of ancestors. The book hangs, and its sibling crashes meanwhile.
 type hangScene struct {
 	Ancestors []ancestor // from the book's supervisor upwards
-	IsAdded   bool       // by StartChild, so that no later supervisor has the book
+	AddedBy   string     // "StartChild" or "StartOne" if no later supervisor has the book
 	SlowStart string     // the ID of the child whose start takes two seconds
 	Hang      time.Duration
 	RootName  string
@@ -39,15 +39,15 @@ func drawOne[T any](t *rapid.T, from ...T) T { return rapid.SampledFrom(from).Dr
 func drawHangScene(t *rapid.T) hangScene {
 	const s = time.Second
 	scene := hangScene{
-		IsAdded: drawOne(t, false, false, true), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", "eu/top", ""),
-		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, s/2, s/2, 3*time.Minute),
+		AddedBy: drawOne(t, "", "", "StartChild", "StartOne"), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", "eu/top", ""),
+		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, 3*time.Minute, s/2, s/2),
 	}
 	for i := range rapid.IntRange(1, 4).Draw(t, "depth") {
 		a := ancestor{
 			Kind:     drawOne(t, "supervisor", "supervisor", "supervisor", "ignores", "ends", "respawns", "respawns unnamed"),
 			Strategy: drawOne(t, supervisor.OneForOne, supervisor.OneForAll), MaxRestarts: drawOne(t, 1, 2, 20),
 			Restart: drawOne(t, supervisor.Permanent, supervisor.Permanent, supervisor.Transient, supervisor.Temporary),
-			Period:  drawOne(t, 0, time.Hour), Backoff: drawOne(t, 0, 2*s, 70*s), Start: drawOne(t, 0, 3*s, 25*s), Shutdown: drawOne(t, 0, s, 20*s),
+			Period:  drawOne(t, 0, time.Hour, 24*time.Hour), Backoff: drawOne(t, 0, 2*s, 70*s), Start: drawOne(t, 0, 3*s, 25*s), Shutdown: drawOne(t, 0, s, 20*s),
 		}
 		if i == 0 {
 			a.Kind, a.Strategy, a.Restart = "supervisor", supervisor.OneForAll, supervisor.Permanent
@@ -147,13 +147,32 @@ func (s hangScene) props(c *census) *actor.Props {
 		}
 	})}
 	props := lowest.supervising(sibling)
-	if !s.IsAdded {
+	switch s.AddedBy {
+	case "":
 		props = lowest.supervising(lowest.child("book", s.book(c)), sibling)
+	case "StartOne":
+		lowest.Strategy = supervisor.SimpleOneForOne
+		props = lowest.supervising(lowest.child("session", fragileAbove(s.book(c)))).Configure(actor.WithOnInit(func(ctx actor.Context) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.parent = ctx.Self()
+		}))
 	}
 	for _, a := range s.Ancestors[1:] {
 		props = a.above(props)
 	}
 	return props
+}
+
+// isTraceable reports whether the root is a supervisor, and each plain ancestor is the parent of one.
+func (s hangScene) isTraceable() bool {
+	isPlain := func(a ancestor) bool { return a.Kind != "supervisor" }
+	for i, a := range s.Ancestors {
+		if isPlain(a) && (i == len(s.Ancestors)-1 || isPlain(s.Ancestors[i+1])) {
+			return false
+		}
+	}
+	return true
 }
 
 // play returns what is wrong, or "", and whether the book has stayed down.
@@ -169,10 +188,16 @@ func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem
 	}
 	actorstest.Sleep(10 * time.Second)
 	books := c.parent
-	if s.IsAdded {
-		_, _ = supervisor.StartChild(ctx, system, books, s.Ancestors[0].child("book", s.book(&c)))
-	}
 	name := books.GetId() + "/book"
+	crash := func() { system.Root.Stop(system.NewLocalPID(books.GetId() + "/x")) }
+	switch s.AddedBy {
+	case "StartChild":
+		_, _ = supervisor.StartChild(ctx, system, books, s.Ancestors[0].child("book", s.book(&c)))
+	case "StartOne":
+		session, _ := supervisor.StartOne(ctx, system, books, nil)
+		name, crash = session.GetId()+"/book", func() { system.Root.Send(session, "panic") }
+		actorstest.Sleep(3 * time.Second)
+	}
 	stands := func() bool { return len(supervisor.Lapses(system)) > 0 }
 	judge := func(when string, want bool) {
 		if problem == "" && stands() != want {
@@ -184,7 +209,7 @@ func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem
 	}
 	system.Root.Send(system.NewLocalPID(name), s.Hang)
 	actorstest.Sleep(time.Millisecond)
-	system.Root.Stop(system.NewLocalPID(books.GetId() + "/x"))
+	crash()
 	for elapsed := time.Duration(0); elapsed < 12*time.Minute; elapsed += 5 * time.Second {
 		actorstest.Sleep(5 * time.Second)
 		if isInLongHang := elapsed > 2*time.Minute && elapsed+5*time.Second < s.Hang; stands() && c.has(name) || isInLongHang {
@@ -196,30 +221,33 @@ func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem
 	tenant := spawn()
 	actorstest.Sleep(time.Minute)
 	judge("beside another tree of its kind", isDown)
-	stopAsApplication(system, tenant)
+	stopTree(system, tenant, true)
 	judge("after the stop of that tree", isDown)
-	stopAsApplication(system, root)
+	stopTree(system, root, !s.isTraceable())
 	judge("after its own stop", false)
 	return problem, isDown
 }
 
+func (s hangScene) run(t *testing.T) (problem string, isDown bool) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) { problem, isDown = s.play(t.Context(), system) })
+	return problem, isDown
+}
+
 func TestALapseStandsExactlyWhileARandomTreeLacksItsPersistentActor(t *testing.T) {
-	outcomes := map[bool]int{}
+	for start, staysDown := range map[time.Duration]bool{0: false, 3 * time.Second: true} { // the scenes have both outcomes
+		scene := hangScene{Hang: 3 * time.Minute, Ancestors: []ancestor{
+			{Kind: "supervisor", Strategy: supervisor.OneForAll, Restart: supervisor.Permanent, MaxRestarts: 1, Period: time.Hour, Start: start},
+		}}
+		if problem, isDown := scene.run(t); problem != "" || isDown != staysDown {
+			t.Errorf("with a start of %v, the book has stayed down: %v. %s", start, isDown, problem)
+		}
+	}
 	for range 5 {
 		rapid.Check(t, func(rt *rapid.T) {
 			scene := drawHangScene(rt)
-			var problem string // rapid must fail outside of the bubble
-			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-				var isDown bool
-				problem, isDown = scene.play(t.Context(), system)
-				outcomes[isDown]++
-			})
-			if problem != "" {
+			if problem, _ := scene.run(t); problem != "" { // rapid must fail outside of the bubble
 				rt.Fatalf("%s\n%+v", problem, scene)
 			}
 		})
-	}
-	if outcomes[true] == 0 || outcomes[false] == 0 {
-		t.Errorf("the book has stayed down in %d trees, and come back in %d", outcomes[true], outcomes[false])
 	}
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/extensions"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A lapseTable has the lapses of one actor system.
@@ -25,33 +27,17 @@ type lapseRow struct {
 	lapse
 }
 
-var (
-	lapseTableID = extensions.NextExtensionID()
-	// lapseTables guards the extension slot: Proto.Actor's table of extensions is not synchronised.
-	lapseTables sync.RWMutex
-)
+var lapseTableID = extensions.NextExtensionID()
 
 // ExtensionID implements extensions.Extension.
 func (*lapseTable) ExtensionID() extensions.ExtensionID { return lapseTableID }
 
 func lapseTableOf(system *actor.ActorSystem) *lapseTable {
-	lapseTables.RLock()
-	table, exists := system.Extensions.Get(lapseTableID).(*lapseTable)
-	lapseTables.RUnlock()
-	if exists {
-		return table
-	}
-	lapseTables.Lock()
-	defer lapseTables.Unlock()
-	if table, exists = system.Extensions.Get(lapseTableID).(*lapseTable); !exists {
-		table = &lapseTable{system: system}
-		system.Extensions.Register(table)
-	}
-	return table
+	return hostapi.ExtensionOf(system, lapseTableID, func(system *actor.ActorSystem) *lapseTable { return &lapseTable{system: system} })
 }
 
-// open records that the last actor of a lineage is down because of holder.
-func (t *lapseTable) open(supervisor *actor.PID, lineage []string, holder bearer) {
+// open records that the actor with this lineage is down because of holder.
+func (t *lapseTable) open(waiter *actor.PID, line lineage, holder bearer) {
 	if !t.isUsed.Swap(true) {
 		t.system.EventStream.Subscribe(t.noteDeadLetter)
 	}
@@ -60,14 +46,13 @@ func (t *lapseTable) open(supervisor *actor.PID, lineage []string, holder bearer
 	if len(t.rows) == cap(t.rows) { // nothing else does it without a member
 		t.dropOver()
 	}
-	l := lapse{supervisor: supervisor, lineage: lineage, holder: holder, since: time.Now()}
-	row := lapseRow{key: l.name() + "/", lapse: l}
+	row := lapseRow{key: line.name() + "/", lapse: lapse{waiter: waiter, line: line, holder: holder, since: time.Now()}}
 	i, exists := t.find(row.key)
 	if !exists {
 		t.rows = slices.Insert(t.rows, i, row)
 		return
 	}
-	if former := t.rows[i]; former.startedAt.IsZero() {
+	if former := t.rows[i]; former.startedAt.IsZero() && !former.isOver() {
 		row.since = former.since
 	}
 	t.rows[i] = row
@@ -75,25 +60,33 @@ func (t *lapseTable) open(supervisor *actor.PID, lineage []string, holder bearer
 
 // noteStart takes the name of a child that has started.
 func (t *lapseTable) noteStart(name string) {
-	t.editTree(name, func(l *lapse) {
-		if l.name() == name && l.startedAt.IsZero() {
+	t.edit(name, lineage.has, func(l *lapse) {
+		if l.line.name() == name && l.startedAt.IsZero() {
 			l.startedAt, l.holder.process = time.Now(), nil
 		}
 	})
 }
 
-// reopen takes the name of a supervisor that ends. The children below it that have got their names within this time are down again.
-func (t *lapseTable) reopen(name string, within time.Duration) {
-	t.editTree(name, func(l *lapse) {
-		if time.Since(l.startedAt) <= min(within, lapseProbation) {
+// noteParent takes a child that has ended or is abandoned, and the lineage of its supervisor. The child's descendants have not known that.
+func (t *lapseTable) noteParent(child string, parent lineage) {
+	t.edit(child, lineage.has, func(l *lapse) { l.line = l.line.below(parent, child) })
+}
+
+// reopen takes the name of a supervisor that ends. The children below it that have got their names since a time are down again.
+func (t *lapseTable) reopen(name string, since time.Time) {
+	t.edit(name, lineage.mayHave, func(l *lapse) {
+		if !l.startedAt.Before(since) {
 			l.startedAt = time.Time{}
 		}
 	})
 }
 
-// noteFailure takes the name of a supervisor that ends by itself.
-func (t *lapseTable) noteFailure(name string) {
-	t.editTree(name, func(l *lapse) { l.failures++ })
+// dismissRoot takes the name of a root that its owner has stopped.
+func (t *lapseTable) dismissRoot(name string) { t.edit(name, lineage.hasRoot, (*lapse).dismiss) }
+
+// dismissChild takes a name that a command has asked a supervisor to remove. It may never have been that of a child.
+func (t *lapseTable) dismissChild(supervisor, name string) {
+	t.edit(name, func(l lineage, child string) bool { return l.hasChild(supervisor, child) }, (*lapse).dismiss)
 }
 
 // noteDeadLetter finds the stop of a root that has already ended. A stop of any other actor may come from a parent that ends or restarts it.
@@ -102,27 +95,14 @@ func (t *lapseTable) noteDeadLetter(event any) {
 	if !is || letter.PID.GetAddress() != t.system.Address() {
 		return
 	}
-	switch name := letter.PID.GetId(); letter.Message.(type) {
+	switch letter.Message.(type) {
 	case *actor.Stop, *actor.PoisonPill:
-		t.editTree(name, func(l *lapse) { l.isDismissed = l.isDismissed || l.lineage[0] == name })
+		t.dismissRoot(letter.PID.GetId())
 	}
 }
 
-func (t *lapseTable) dismiss(name string) {
-	t.editTree(name, func(l *lapse) { l.isDismissed = true })
-}
-
-// dismissUnchanged takes earlier copies of lapses. It dismisses those that have had no failure and no other supervisor since.
-func (t *lapseTable) dismissUnchanged(earlier []lapse) {
-	for _, was := range earlier {
-		t.editTree(was.name(), func(l *lapse) {
-			l.isDismissed = l.isDismissed || (l.supervisor == was.supervisor && l.failures == was.failures)
-		})
-	}
-}
-
-// editTree calls edit for the lapses of a name and of those below it.
-func (t *lapseTable) editTree(name string, edit func(*lapse)) {
+// edit calls change for each lapse at or below a name whose lineage matches that name.
+func (t *lapseTable) edit(name string, matches func(lineage, string) bool, change func(*lapse)) {
 	if !t.isUsed.Load() {
 		return
 	}
@@ -130,8 +110,8 @@ func (t *lapseTable) editTree(name string, edit func(*lapse)) {
 	defer t.mu.Unlock()
 	key := name + "/"
 	for i, _ := t.find(key); i < len(t.rows) && strings.HasPrefix(t.rows[i].key, key); i++ {
-		if slices.Contains(t.rows[i].lineage, name) { // "a/b" may be a sibling of "a"
-			edit(&t.rows[i].lapse)
+		if matches(t.rows[i].line, name) {
+			change(&t.rows[i].lapse)
 		}
 	}
 }
@@ -152,5 +132,5 @@ func (t *lapseTable) find(key string) (i int, exists bool) {
 }
 
 func (t *lapseTable) dropOver() {
-	t.rows = slices.DeleteFunc(t.rows, func(row lapseRow) bool { return row.state() == lapseOver })
+	t.rows = slices.DeleteFunc(t.rows, func(row lapseRow) bool { return row.isOver() })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -28,9 +29,12 @@ func endingWith(child *actor.Props) *actor.Props {
 	})
 }
 
-func stopAsApplication(system *actor.ActorSystem, root *actor.PID) {
-	defer supervisor.DismissStoppedRoots(system)()
+// stopTree stops a root. Its owner has to dismiss the lapses if no supervisor can tell that they are below it.
+func stopTree(system *actor.ActorSystem, root *actor.PID, dismisses bool) {
 	_ = system.Root.StopFuture(root).Wait()
+	if dismisses {
+		supervisor.DismissLapses(system, root.GetId())
+	}
 	actorstest.Sleep(time.Minute)
 }
 
@@ -119,7 +123,7 @@ func TestALapseLastsWhileAPersistentActorIsDown(t *testing.T) {
 				want(20*time.Second, false, false)
 				want(100*time.Second, true, true)
 				want(2*time.Minute, c.afterwards, false)
-				stopAsApplication(system, top)
+				stopTree(system, top, !slices.Contains([]string{"no parent", "a supervisor", "a short start", "a root that gives up"}, name))
 				want(time.Minute, false, false)
 			})
 		})
@@ -499,69 +503,107 @@ func TestAChildThatOnlyRepeatsTheErrorOfAWaitUsesUpItsRestarts(t *testing.T) {
 
 // Two starts of the book time out. The clerk ends again some time after the book is back, which is one restart too many.
 func TestALapseReturnsIfItsWaitsHaveUsedUpTheRestarts(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		l := &ledger{t: t, system: system}
-		books := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.RestForOne, MaxRestarts: 3, Period: time.Hour, Children: []supervisor.Child{
-			{ID: "clerk", Props: idle()}, {ID: "book", Props: sleepyBook(&l.starts), Start: 10 * time.Second},
-		}}))
-		l.restartBusyBook(books, 30*time.Second)
-		l.want(false)
-		system.Root.Stop(system.NewLocalPID(books.GetId() + "/clerk"))
-		l.want(true)
-	})
-}
-
-// The application starts again at once, and its new supervisor waits for the same name.
-func TestTheStopOfAnApplicationDismissesNoLapseOfItsSuccessor(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		l := &ledger{t: t, system: system}
-		top, _ := system.Root.SpawnNamed(belowPlain(l.books()), "top")
-		l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
-		actorstest.Sleep(10 * time.Second)
-		stopped := supervisor.DismissStoppedRoots(system)
-		_ = system.Root.StopFuture(top).Wait()
-		stopped()
-		top, _ = system.Root.SpawnNamed(belowPlain(l.books()), "top")
-		defer system.Root.Stop(top)
-		l.want(true)
-	})
-}
-
-func TestTheStopOfANamesakeWithoutTheSlashKeepsALapse(t *testing.T) {
-	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		l := &ledger{t: t, system: system}
-		shop, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{}, "shop")
-		top, _ := supervisor.StartWait(actorstest.Context(t), system.Root, supervisor.Spec{Children: []supervisor.Child{
-			{ID: "acme", Props: idle()}, {ID: "acme/eu", Props: l.books(), Restart: supervisor.Temporary},
-		}}, "top")
-		defer system.Root.Stop(top)
-		eu, _ := system.Root.SpawnNamed(l.books(), "shop/eu")
-		defer system.Root.Stop(eu)
-		l.restartBusyBook(system.NewLocalPID("top/acme/eu"), time.Minute)
-		l.restartBusyBook(eu, time.Minute)
-		actorstest.Sleep(2 * time.Minute)
-		_ = supervisor.TerminateChild(actorstest.Context(t), system, top, "acme")
-		_ = system.Root.StopFuture(shop).Wait()
-		if got := supervisor.Lapses(system); len(got) != 2 {
-			t.Errorf("the lapses are %+v", got)
-		}
-	})
-}
-
-// The root stops itself when its supervisor gives up, and takes 20 s for that. Another application stops around that time.
-func TestTheStopOfAnotherApplicationKeepsALapse(t *testing.T) {
-	for begins := 20 * time.Second; begins < time.Minute; begins += time.Second {
+	for _, period := range []time.Duration{time.Hour, 24 * time.Hour} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			l := &ledger{t: t, system: system}
-			_, _ = system.Root.SpawnNamed(endingWith(l.books()).Configure(actor.WithOnInit(func(c actor.Context) { c.Spawn(slowToStop().Props) })), "top")
-			l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
-			actorstest.Sleep(begins + time.Second/2)
-			stopped := supervisor.DismissStoppedRoots(system)
-			actorstest.Sleep(3 * time.Second)
-			stopped()
+			books := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.RestForOne, MaxRestarts: 3, Period: period, Children: []supervisor.Child{
+				{ID: "clerk", Props: idle()}, {ID: "book", Props: sleepyBook(&l.starts), Start: 10 * time.Second},
+			}}))
+			l.restartBusyBook(books, 30*time.Second)
+			actorstest.Sleep(period / 2)
+			l.want(false)
+			system.Root.Stop(system.NewLocalPID(books.GetId() + "/clerk"))
 			l.want(true)
 		})
 	}
+}
+
+// The book is back, and its root is replaced by one that gives up for a reason of its own.
+func TestALapseDoesNotReturnForASupervisorThatIsYoungerThanItsEnd(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		top, _ := system.Root.SpawnNamed(belowPlain(l.books()), "top")
+		l.restartBusyBook(system.NewLocalPID("top/book"), 10*time.Second)
+		l.want(false)
+		stopTree(system, top, false)
+		top, _ = system.Root.SpawnNamed(belowPlain(l.books()), "top")
+		defer system.Root.Stop(top)
+		for range 2 {
+			actorstest.Sleep(time.Second)
+			system.Root.Stop(system.NewLocalPID("top/book/clerk"))
+		}
+		l.want(false)
+	})
+}
+
+// A supervisor has given up on its book, and another one of that name does so later.
+func TestADismissalOfAnEarlierLapseKeepsTheLaterOne(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		books, _ := system.Root.SpawnNamed(l.books(), "books")
+		l.restartBusyBook(books, 8*time.Minute)
+		l.want(true)
+		earlier := supervisor.Lapses(system)[0]
+		_, _ = system.Root.SpawnNamed(l.books(), "books")
+		l.want(true)
+		earlier.Dismiss(system)
+		l.want(true)
+		supervisor.Lapses(system)[0].Dismiss(system)
+		l.want(false)
+	})
+}
+
+// "acme/eu" is a sibling of "acme", and the books are at or below it.
+func TestTheEndOfASiblingWithAShorterNameChangesNoLapse(t *testing.T) {
+	tiers := map[string]func(*actor.Props) *actor.Props{"plain": belowPlain, "supervisor": func(p *actor.Props) *actor.Props {
+		return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: p, Restart: supervisor.Temporary}}})
+	}}
+	for _, above := range []string{"", "plain", "supervisor", "plain plain", "plain supervisor", "supervisor plain", "supervisor supervisor"} {
+		for _, top := range []string{"", "top/"} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				l := &ledger{t: t, system: system}
+				eu, books := l.books(), top+"acme/eu"
+				for tier := range strings.FieldsSeq(above) {
+					eu, books = tiers[tier](eu), books+"/book"
+				}
+				acme := supervisor.Props(supervisor.Spec{})
+				roots := map[string]*actor.Props{"acme": acme, "acme/eu": eu}
+				if top != "" {
+					roots = map[string]*actor.Props{"top": supervisor.Props(supervisor.Spec{Children: []supervisor.Child{
+						{ID: "acme", Props: acme}, {ID: "acme/eu", Props: eu, Restart: supervisor.Temporary},
+					}})}
+				}
+				for name, props := range roots {
+					root, _ := system.Root.SpawnNamed(props, name)
+					defer system.Root.Stop(root)
+				}
+				l.restartBusyBook(system.NewLocalPID(books), time.Minute)
+				l.want(true)
+				_ = supervisor.TerminateChild(actorstest.Context(t), system, system.NewLocalPID(top+"acme"), "eu")
+				_ = supervisor.TerminateChild(actorstest.Context(t), system, system.NewLocalPID("top"), "acme")
+				for range 2 { // the second one is a dead letter
+					stopTree(system, system.NewLocalPID("acme"), false)
+				}
+				if len(supervisor.Lapses(system)) != 1 {
+					t.Errorf("%s, below %q: the lapse has ended", books, above)
+				}
+			})
+		}
+	}
+}
+
+// The book is back when a supervisor with a shorter name gives up.
+func TestASiblingWithAShorterNameThatGivesUpBringsNoLapseBack(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		_, _ = system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{MaxRestarts: -1, Period: time.Hour, Children: []supervisor.Child{{ID: "x", Props: idle()}}}), "acme")
+		eu, _ := system.Root.SpawnNamed(l.books(), "acme/eu")
+		defer system.Root.Stop(eu)
+		l.restartBusyBook(eu, 10*time.Second)
+		l.want(false)
+		system.Root.Stop(system.NewLocalPID("acme/x"))
+		l.want(false)
+	})
 }
 
 // Four waits take three seconds each, and are twenty apart. The fifth is long.
@@ -609,6 +651,7 @@ func TestALapseOfAFailedCommandEndsWithACommandThatIsCarriedOut(t *testing.T) {
 		"DeleteChild":          {supervisor.DeleteChild, "top/books", "book", false},
 		"its supervisor":       {supervisor.TerminateChild, "top", "books", false},
 		"a refused command":    {supervisor.DeleteChild, "top", "books", true},
+		"a grandchild":         {supervisor.TerminateChild, "top", "books/book", true},
 		"a similar ID":         {supervisor.TerminateChild, "top/books", "boo", true},
 		"a start of a sibling": {restart, "top/books", "x", true},
 	} {
@@ -656,50 +699,23 @@ func TestARefusalThatEndsTheSupervisorIsALapse(t *testing.T) {
 	})
 }
 
-// The plain root is stopped while the book's supervisor waits, or afterwards.
-func TestAnApplicationDismissesOnlyTheRootsThatEndDuringItsStop(t *testing.T) {
-	for name, c := range map[string]struct {
-		before, during func(*ledger, *actor.PID)
-		lasts          bool
-	}{
-		"it waits":             {during: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }},
-		"it stops and returns": {during: func(l *ledger, top *actor.PID) { l.system.Root.Stop(top) }},
-		"it poisons later": {during: func(l *ledger, top *actor.PID) {
-			time.AfterFunc(time.Millisecond, func() { l.system.Root.Poison(top) })
-		}},
-		"the name is taken again": {during: func(l *ledger, top *actor.PID) {
-			_ = l.system.Root.StopFuture(top).Wait()
-			time.AfterFunc(time.Millisecond, func() { _, _ = l.system.Root.SpawnNamed(actor.PropsFromFunc(func(actor.Context) {}), "top") })
-		}},
-		"it stops nothing":    {lasts: true},
-		"the root has ended":  {before: func(l *ledger, top *actor.PID) { _ = l.system.Root.StopFuture(top).Wait() }, lasts: true},
-		"the root ends later": {during: func(l *ledger, top *actor.PID) { time.AfterFunc(time.Minute, func() { l.system.Root.Stop(top) }) }, lasts: true},
-	} {
-		for _, after := range []time.Duration{10 * time.Second, 2 * time.Minute} {
-			t.Run(fmt.Sprint(name, " after ", after), func(t *testing.T) {
-				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-					l := &ledger{t: t, system: system}
-					lingers := actor.WithOnInit(func(c actor.Context) {
-						if name == "it stops and returns" {
-							c.Spawn(slowToStop().Props)
-						}
-					})
-					top, _ := system.Root.SpawnNamed(belowPlain(l.books()).Configure(lingers), "top")
-					defer system.Root.Stop(top)
-					l.restartBusyBook(system.NewLocalPID("top/book"), time.Minute)
-					actorstest.Sleep(after)
-					if c.before != nil {
-						c.before(l, top)
-					}
-					stopped := supervisor.DismissStoppedRoots(system)
-					if c.during != nil {
-						c.during(l, top)
-					}
-					stopped()
-					l.want(c.lasts)
-				})
-			})
-		}
+// The plain root is stopped while the book's supervisor waits, or afterwards. It might have stopped itself.
+func TestALapseOutlastsAPlainRootUntilItIsDismissed(t *testing.T) {
+	for _, after := range []time.Duration{10 * time.Second, 2 * time.Minute} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			l := &ledger{t: t, system: system}
+			top, _ := system.Root.SpawnNamed(belowPlain(belowPlain(l.books())), "top")
+			l.restartBusyBook(system.NewLocalPID("top/book/book"), time.Minute)
+			actorstest.Sleep(after)
+			for range 2 {
+				stopTree(system, top, false)
+				l.want(true)
+			}
+			supervisor.DismissLapses(system, "to")
+			l.want(true)
+			supervisor.DismissLapses(system, "top")
+			l.want(false)
+		})
 	}
 }
 

@@ -71,6 +71,7 @@ const (
 	AlarmReadWaiting      = "read-waiting"
 	AlarmActorHung        = "actor-hung"
 	AlarmActorSlow        = "actor-slow"
+	AlarmActorDown        = "actor-down"
 	AlarmCPUStarved       = "cpu-starved"
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
@@ -184,6 +185,10 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmReadWaiting, Severity: Critical, Remedy: "start the servers, or repair the network; in the program, call Follow first, or use Fetch or ScanContext"},
 	{Name: AlarmActorSlow, Severity: Warning, Remedy: "wait, or shorten that code; HangAfter sets a limit"},
 	{Name: AlarmActorHung, Severity: Warning, Remedy: "correct the code that blocks; restart that member to free what the actor holds"},
+	{
+		Name: AlarmActorDown, Severity: Critical, NeedsOperator: true,
+		Remedy: "restart that member; if the predecessor has ended and the unit that spawns the actor is still there, a restart of that unit is enough",
+	},
 	{Name: AlarmCPUStarved, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},

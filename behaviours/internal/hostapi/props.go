@@ -36,16 +36,6 @@ func MailboxOf(proc actor.Process) actor.Mailbox {
 
 var deadField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("dead")
 
-func stopMarkOf(proc actor.Process) *atomic.Int32 {
-	return (*atomic.Int32)(reflect.ValueOf(proc).Elem().FieldByIndex(deadField.Index).Addr().UnsafePointer())
-}
-
-// HasStopMark reports whether Stop has been called with the PID of a plain actor, which may not have ended yet.
-func HasStopMark(proc actor.Process) bool {
-	_, isActor := proc.(*actor.ActorProcess)
-	return isActor && stopMarkOf(proc).Load() == 1
-}
-
 // TakeStopMark reports whether the stop that is being posted comes from a call of Stop with the actor's PID. The stops that a parent sends
 // by its strategy, or in its own stop or restart, set no mark. It returns false for an actor that has lost its name: that one keeps the
 // mark, which makes PIDs look the name up again.
@@ -60,7 +50,7 @@ func TakeStopMark(system *actor.ActorSystem, self *actor.PID, proc actor.Process
 	if !hasName() {
 		return false
 	}
-	mark := stopMarkOf(proc)
+	mark := (*atomic.Int32)(reflect.ValueOf(proc).Elem().FieldByIndex(deadField.Index).Addr().UnsafePointer())
 	wasSet := mark.Swap(0) == 1
 	if !hasName() { // the actor has just been removed from the registry
 		mark.Store(1)

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
@@ -27,6 +28,7 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 	}
 	f.Loops = append(f.Loops, fitness.HangAlarms(appctrl.Hangs(n.cfg.System))...)
 	f.Loops = append(f.Loops, fitness.SlowAlarms(appctrl.Slow(n.cfg.System))...)
+	f.Loops = append(f.Loops, fitness.DownAlarms(app.DownActors(n.cfg.System))...)
 	f.Cuts = cutAlarms(n, s, view)
 	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f

@@ -20,6 +20,11 @@ func SlowAlarms(slow []app.Hang) []admin.Alarm {
 	return firstOfEachGroup(slow, model.AlarmActorSlow, "")
 }
 
+// DownAlarms names the first persistent actor of each group on one member that is down, and the first one that belongs to no group.
+func DownAlarms(down []app.Hang) []admin.Alarm {
+	return firstOfEachGroup(down, model.AlarmActorDown, "")
+}
+
 func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm) {
 	for _, h := range hangs {
 		group, _, _ := strings.Cut(h.Instance, "/")
