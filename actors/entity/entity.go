@@ -253,6 +253,9 @@ var errForeignSpawn = errors.New("its Props have a spawn function or a mailbox t
 // spawn makes the actor. It starts when the slot runs its mailbox.
 func (e *Entity) spawn(name string, from *actor.Props) (err error) {
 	u := e.slot.unit
+	if process.IsNameTaken(u.system, name) {
+		return actor.ErrNameExists
+	}
 	u.starting.Store(name, e)
 	defer func() {
 		u.starting.Delete(name)

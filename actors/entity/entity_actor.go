@@ -19,6 +19,7 @@ import (
 // entityProps returns the Props that the entities of a unit share, but for the dispatcher.
 func (u *unit) entityProps(props *actor.Props) *actor.Props {
 	return props.Clone(
+		process.WithNameKept(), // before the middleware, so that it costs other actors nothing
 		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(u.decorate),
 		process.WithPrimedMailbox(),
 	)
@@ -38,6 +39,7 @@ func (u *unit) startingAs(pid *actor.PID) *Entity {
 func (u *unit) adopt(c actor.Context) {
 	e := u.startingAs(c.Self())
 	e.pid, e.actor = c.Self(), c.Actor()
+	e.slot.actor.Store(e.pid)
 	e.proc, _ = u.system.ProcessRegistry.GetLocal(e.pid.GetId())
 	_, answerer := e.actor.(process.Answerer)
 	e.plain = !process.KnowsCalls(e.actor)
@@ -46,8 +48,9 @@ func (u *unit) adopt(c actor.Context) {
 }
 
 // refuseName takes a persistent actor that has been refused at or below the entity's substitute name. The entity runs on without a descendant.
+// Once it is abandoned, nobody needs that actor, and a sound successor may have the entity's own name.
 func (e *Entity) refuseName(name string, _ error) {
-	if name != e.pid.GetId() {
+	if !e.slot.abandoned.Load() {
 		e.needsOwnName.Store(true)
 		supervisor.ReportLapse(e.slot.unit.system, e.pid, name, e.slot.name())
 	}
@@ -55,11 +58,7 @@ func (e *Entity) refuseName(name string, _ error) {
 
 // isToBeRenamed reports whether the entity lacks a persistent descendant, which it would have after a start under its own name.
 func (e *Entity) isToBeRenamed() bool {
-	if !e.needsOwnName.Load() {
-		return false
-	}
-	_, isTaken := e.slot.unit.system.ProcessRegistry.GetLocal(e.slot.name())
-	return !isTaken
+	return e.needsOwnName.Load() && !process.IsNameTaken(e.slot.unit.system, e.slot.name())
 }
 
 // A dispatcher gives the mailbox of an entity to the goroutine of its slot.

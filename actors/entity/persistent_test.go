@@ -116,6 +116,25 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 	})
 }
 
+// The second actor of the key lacks its book, and hangs for longer than the first. When it wakes up, it tries the book again.
+func TestAnAbandonedEntityThatLacksItsPersistentChildRaisesNoAlarm(t *testing.T) {
+	k := &bookkeeper{}
+	runProps(t, k.props(), entity.Config{Timeout: 3 * time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
+		for _, busy := range []time.Duration{time.Minute, 5 * time.Minute, 0, 0, 0} {
+			_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
+			if busy > 0 {
+				actorstest.Sleep(10 * time.Second)
+				continue
+			}
+			actorstest.Sleep(2 * time.Minute)
+			_, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
+			if down := app.DownActors(s.system); err != nil || len(down) > 0 {
+				t.Errorf("the call returns %v, and the alarms are %v", err, down)
+			}
+		}
+	})
+}
+
 // The book is busy for three minutes, and is restarted meanwhile.
 func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
 	provider := journalsByName{persistence.NewInMemoryProvider(9)}
@@ -178,6 +197,49 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 			if down := app.DownActors(s.system); len(down) != want {
 				t.Errorf("the alarms are %v, want %d", down, want)
 			}
+		}
+	})
+}
+
+// A slowCloser takes two minutes for its first Stopped.
+type slowCloser struct {
+	journaled
+	hasClosed *atomic.Bool
+}
+
+func (s *slowCloser) Receive(c actor.Context) {
+	if _, is := c.Message().(*actor.Stopped); is && !s.hasClosed.Swap(true) {
+		time.Sleep(2 * time.Minute)
+	}
+	s.journaled.Receive(c)
+}
+
+// Proto.Actor has freed the name by then, but the actor may still write.
+func TestAPersistentEntityIsDownWithAnAlarmWhileItsPredecessorIsInStopped(t *testing.T) {
+	var hasClosed atomic.Bool
+	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	props := actor.PropsFromProducer(func() actor.Actor { return &slowCloser{hasClosed: &hasClosed} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Minute}, func(t *testing.T, s *site) {
+		call := func() (string, error) {
+			name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
+			return name.GetValue(), err
+		}
+		own, _ := call()
+		for !hasClosed.Load() {
+			actorstest.Sleep(time.Second)
+		}
+		for range 3 {
+			actorstest.Sleep(20 * time.Second)
+			if name, err := call(); !strings.Contains(fmt.Sprint(err), "its journal goes by its name") {
+				t.Errorf("beside Stopped: %q, %v", name, err)
+			}
+		}
+		if down := app.DownActors(s.system); len(down) != 1 || !strings.HasSuffix(down[0].Why, "still hangs") {
+			t.Errorf("the alarms are %v", down)
+		}
+		actorstest.Sleep(2 * time.Minute)
+		if name, err := call(); err != nil || name != own || len(app.DownActors(s.system)) > 0 {
+			t.Errorf("afterwards: %q, %v, and the alarms are %v", name, err, app.DownActors(s.system))
 		}
 	})
 }

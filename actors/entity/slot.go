@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/actors/entity/internal/busiest"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 )
@@ -52,6 +54,7 @@ type slot struct {
 
 	since     atomic.Int64                     // when the present step of user code began, on the unit's clock; 0: there is none
 	share     atomic.Pointer[delivery.Attempt] // the attempt for which the key has a share of the delivery.Limiter
+	actor     atomic.Pointer[actor.PID]        // the latest one that it has spawned
 	running   atomic.Bool                      // the mailbox runs, and settle will follow
 	leaving   atomic.Bool                      // the unit gives up the key; set under unit.mu
 	abandoned atomic.Bool                      // likewise

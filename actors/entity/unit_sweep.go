@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // No message has a timer of its own. One goroutine of each unit looks at the slots that are busy, when the first of them can be overdue.
@@ -93,6 +94,9 @@ type abandonment struct {
 func (u *unit) abandon(s *slot) abandonment {
 	a := abandonment{slot: s, open: slices.Clone(s.open)}
 	s.abandoned.Store(true)
+	if pid := s.actor.Load(); pid != nil { // a successor reports its own lapses
+		supervisor.DismissLapses(u.system, pid.GetId())
+	}
 	u.member.stick(s)
 	u.remove(s)
 	for _, j := range s.open {

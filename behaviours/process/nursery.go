@@ -21,7 +21,7 @@ type Nursery struct {
 // NewNursery prepares props for many spawns.
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
-	n.props = props.Clone(actor.WithOnInit(n.receive), asChild)
+	n.props = props.Clone(WithNameKept(), actor.WithOnInit(n.receive), asChild)
 	return n
 }
 
@@ -41,6 +41,15 @@ func WithSubstituteName(own string, refused func(name string, why error)) actor.
 	return hostapi.Substitute{Lasting: func(string) string { return own }, Why: why, Refused: refused}.CheckJournals
 }
 
+// WithNameKept lets an actor of Proto.Actor's persistence count for IsNameTaken until it has handled *actor.Stopped, where it may still write.
+// Proto.Actor frees the name before that. The option comes after the receiver middleware. A Nursery adds it; programs have no use for it.
+func WithNameKept() actor.PropsOption { return hostapi.NoteClosing }
+
+// IsNameTaken reports whether a local actor has a name, or keeps it by WithNameKept. Programs have no use for it.
+func IsNameTaken(system *actor.ActorSystem, name string) bool {
+	return hostapi.BearerOf(system, name) != nil
+}
+
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
 		return
@@ -53,12 +62,14 @@ func (n *Nursery) receive(child actor.Context) {
 
 // Spawn spawns a child of the calling actor; an empty name means a fresh one. begun is called once, in the child's turn,
 // when the child has started (see Machine.Ready); it must not block. It is not called if the child ends before, nor for a
-// plain actor. If the producer panics, Spawn returns an error.
+// plain actor. If the producer panics or IsNameTaken, Spawn returns an error.
 //
 // A router of protoactor is one child with its workers: it answers a Touch when all have, and a panic of one ends all.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
+	} else if IsNameTaken(ctx.ActorSystem(), ctx.Self().GetId()+"/"+name) {
+		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, actor.ErrNameExists)
 	}
 	defer func() {
 		n.begun, n.made, n.born = nil, spawnRecord{}, nil

@@ -88,9 +88,10 @@ type record struct {
 	told  bool // to stop
 	isUp  bool // the supervisor has heard that it has begun
 
-	props   *actor.Props // of a child with an ID, and what was prepared from them
-	nursery *process.Nursery
-	refused atomic.Pointer[spawn] // set once a persistent actor of its tree has been refused
+	props       *actor.Props // of a child with an ID, and what was prepared from them
+	nursery     *process.Nursery
+	refused     atomic.Pointer[spawn] // set once a persistent actor of its tree has been refused
+	isForgotten atomic.Bool           // the incarnation has ended, or is abandoned
 }
 
 func newShell(ctx actor.Context, spec Spec) *shell {
@@ -211,6 +212,7 @@ func (h *shell) forget(rec *record) {
 	delete(h.byPID, rec.child.PID)
 	h.current.remove(rec.gen)
 	rec.lose()
+	rec.isForgotten.Store(true)
 	h.left = rec
 	h.lapses.noteParent(rec.child.PID.GetId(), h.line)
 }

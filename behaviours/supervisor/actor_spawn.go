@@ -62,9 +62,10 @@ func (h *shell) spawnAs(ctx actor.Context, f spawn, name string) error {
 	system, self := ctx.ActorSystem(), ctx.Self()
 	if asked := f; name != f.id {
 		f.child.Props = f.child.Props.Clone(hostapi.RefusePersistent(func(why error) {
-			if !h.isPersistent(rec.id) { // the panic may end the child or the supervisor before any wait
-				h.openLapse(self, bearerOf(system, self.GetId()+"/"+rec.id))
+			if rec.isForgotten.Load() { // nobody needs the tree of an abandoned child
+				return
 			}
+			h.openLapse(self, bearerOf(system, self.GetId()+"/"+rec.id)) // the panic may end the child or the supervisor before any wait
 			h.persistent.Store(rec.id, true)
 			rec.refused.Store(&asked)
 			system.Root.Send(self, misnamed{rec, why})

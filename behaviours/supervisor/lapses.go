@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/internal/hostapi"
 )
 
 // A persistent child that cannot get its name fails its start. The actors above it may run on: its supervisor may try again for ever, and a
@@ -72,11 +74,7 @@ type bearer struct {
 }
 
 func bearerOf(system *actor.ActorSystem, name string) bearer {
-	b := bearer{system: system, name: name}
-	if proc, isTaken := system.ProcessRegistry.GetLocal(name); isTaken {
-		b.process = proc
-	}
-	return b
+	return bearer{system: system, name: name, process: hostapi.BearerOf(system, name)}
 }
 
 func (b bearer) lives() bool { return b.process != nil && b == bearerOf(b.system, b.name) }

@@ -21,6 +21,7 @@ type hangScene struct {
 	AddedBy   string     // "StartChild" or "StartOne" if no later supervisor has the book
 	SlowStart string     // the ID of the child whose start takes two seconds
 	Hang      time.Duration
+	IsAtEnd   bool // the book hangs in Stopped, when Proto.Actor has freed its name
 	RootName  string
 }
 
@@ -42,6 +43,7 @@ func drawHangScene(t *rapid.T) hangScene {
 		AddedBy: drawOne(t, "", "", "StartChild", "StartOne"), SlowStart: drawOne(t, "", "book", "x"), RootName: drawOne(t, "top", "eu/top", ""),
 		Hang: time.Duration(rapid.IntRange(1, 70).Draw(t, "hang"))*s + drawOne(t, 3*time.Minute, s/2, s/2),
 	}
+	scene.IsAtEnd = drawOne(t, false, false, true)
 	for i := range rapid.IntRange(1, 4).Draw(t, "depth") {
 		a := ancestor{
 			Kind:     drawOne(t, "supervisor", "supervisor", "supervisor", "ignores", "ends", "respawns", "respawns unnamed"),
@@ -101,6 +103,8 @@ type census struct {
 	mu     sync.Mutex
 	living []*actor.PID
 	parent *actor.PID
+	hung   string // the name of the book that hangs
+	twin   string // that name, if a book has started under it meanwhile
 }
 
 func (s hangScene) start(id string) {
@@ -110,24 +114,52 @@ func (s hangScene) start(id string) {
 }
 
 func (s hangScene) book(c *census) *actor.Props {
+	using := func(next actor.ReceiverFunc) actor.ReceiverFunc { return next } // in the place of persistence.Using
 	return actor.PropsFromProducer(func() actor.Actor {
+		var lastStep time.Duration
 		return journaled{func(ctx actor.Context) {
 			if _, starts := ctx.Message().(*actor.Started); starts {
 				s.start("book")
 			}
-			c.mu.Lock()
-			switch ctx.Message().(type) {
-			case *actor.Started:
-				c.living = append(c.living, ctx.Self())
-			case *actor.Stopping, time.Duration:
-				c.living = slices.DeleteFunc(c.living, func(pid *actor.PID) bool { return pid == ctx.Self() })
-			}
-			c.mu.Unlock()
-			if hang, is := ctx.Message().(time.Duration); is {
-				time.Sleep(hang)
+			c.note(ctx)
+			switch msg := ctx.Message().(type) {
+			case time.Duration:
+				if s.IsAtEnd {
+					lastStep = msg
+				} else {
+					c.hang(ctx.Self(), msg)
+				}
+			case *actor.Stopped:
+				if lastStep > 0 {
+					c.hang(ctx.Self(), lastStep)
+				}
 			}
 		}}
-	})
+	}, actor.WithReceiverMiddleware(using))
+}
+
+func (c *census) note(ctx actor.Context) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch ctx.Message().(type) {
+	case *actor.Started:
+		c.living = append(c.living, ctx.Self())
+		if ctx.Self().GetId() == c.hung {
+			c.twin = c.hung
+		}
+	case *actor.Stopping, time.Duration:
+		c.living = slices.DeleteFunc(c.living, func(pid *actor.PID) bool { return pid == ctx.Self() })
+	}
+}
+
+func (c *census) hang(book *actor.PID, d time.Duration) {
+	c.mu.Lock()
+	c.hung = book.GetId()
+	c.mu.Unlock()
+	time.Sleep(d)
+	c.mu.Lock()
+	c.hung = ""
+	c.mu.Unlock()
 }
 
 func (c *census) has(name string) bool {
@@ -216,7 +248,9 @@ func (s hangScene) play(ctx context.Context, system *actor.ActorSystem) (problem
 			judge(fmt.Sprint("after ", elapsed), !c.has(name))
 		}
 	}
-	isDown = !c.has(name)
+	if isDown = !c.has(name); c.twin != "" {
+		problem = c.twin + " has started beside its predecessor"
+	}
 	judge("in the end", isDown)
 	tenant := spawn()
 	actorstest.Sleep(time.Minute)

@@ -805,3 +805,33 @@ func TestALapseEndsWhenTheSupervisorThatHasGivenUpIsRemoved(t *testing.T) {
 		})
 	}
 }
+
+// The second clerk is abandoned under a substitute name, and then spawns a book that nobody needs.
+func TestARefusalBelowAnAbandonedChildIsNoLapse(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		l := &ledger{t: t, system: system}
+		clerk := actor.PropsFromFunc(func(c actor.Context) {
+			if busy, is := c.Message().(time.Duration); is {
+				time.Sleep(busy)
+				if c.Self().GetId() != "top/clerk" {
+					_, _ = c.SpawnNamed(sleepyBook(&l.starts), "book")
+				}
+			}
+		})
+		top, _ := system.Root.SpawnNamed(supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "clerk", Props: clerk}}}), "top")
+		actorstest.Sleep(time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		latest := system.NewLocalPID("top/clerk")
+		for range 2 {
+			system.Root.Send(latest, 20*time.Second)
+			actorstest.Sleep(time.Millisecond)
+			_ = supervisor.TerminateChild(ctx, system, top, "clerk")
+			latest, _ = supervisor.RestartChild(ctx, system, top, "clerk")
+		}
+		if latest.GetId() == "top/clerk" || latest == nil {
+			t.Errorf("the third clerk is %v", latest)
+		}
+		l.want(false)
+	})
+}

@@ -31,13 +31,7 @@ func (s Substitute) CheckJournals(props *actor.Props) {
 		below.Lasting = func(id string) string { return s.Lasting(parent) + strings.TrimPrefix(id, parent) }
 		return below.CheckJournals
 	}))
-	own := middlewareOf(props)
-	if len(*own) == 0 { // persistence.Using is a middleware
-		return
-	}
-	all := slices.Concat([]actor.ReceiverMiddleware{s.checkAfterReplay}, *own)
-	*own = nil
-	props.Configure(actor.WithReceiverMiddleware(all...))
+	precedeMiddleware(props, s.checkAfterReplay)
 }
 
 func (s Substitute) checkAfterReplay(next actor.ReceiverFunc) actor.ReceiverFunc {

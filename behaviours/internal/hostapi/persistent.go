@@ -3,6 +3,7 @@ package hostapi
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -39,6 +40,17 @@ func OnPersistent(found func(actor.Actor)) actor.PropsOption {
 		}
 		props.Configure(forNamedChildren(func(string) actor.PropsOption { return OnPersistent(found) }), DeferProducerPanic)
 	}
+}
+
+// precedeMiddleware puts first before the receiver middleware of Props. It leaves alone those that have none, and so lack persistence.Using.
+func precedeMiddleware(props *actor.Props, first actor.ReceiverMiddleware) {
+	own := middlewareOf(props)
+	if len(*own) == 0 {
+		return
+	}
+	all := slices.Concat([]actor.ReceiverMiddleware{first}, *own)
+	*own = nil
+	props.Configure(actor.WithReceiverMiddleware(all...))
 }
 
 // forNamedChildren gives an option to the children whose names the user has chosen. No journal can depend on the names of the others.

@@ -1,0 +1,3 @@
+package hostapi
+
+var PrecedeMiddleware = precedeMiddleware
