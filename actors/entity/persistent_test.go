@@ -116,23 +116,25 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 	})
 }
 
-// The second actor of the key lacks its book, and hangs for longer than the first. When it wakes up, it tries the book again.
+// The second actor of the key lacks its book, and hangs for longer than the first. With an empty journal, the book is refused only after that.
 func TestAnAbandonedEntityThatLacksItsPersistentChildRaisesNoAlarm(t *testing.T) {
-	k := &bookkeeper{}
-	runProps(t, k.props(), entity.Config{Timeout: 3 * time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
-		for _, busy := range []time.Duration{time.Minute, 5 * time.Minute, 0, 0, 0} {
-			_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
-			if busy > 0 {
-				actorstest.Sleep(10 * time.Second)
-				continue
+	for _, calls := range [][]time.Duration{{time.Minute, 5 * time.Minute, 0, 0, 0}, {0, time.Minute, 5 * time.Minute, 0, 0, 0}} {
+		k := &bookkeeper{}
+		runProps(t, k.props(), entity.Config{Timeout: 3 * time.Second, Idle: time.Hour}, func(t *testing.T, s *site) {
+			for _, busy := range calls {
+				_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(busy)))
+				if busy > 0 {
+					actorstest.Sleep(10 * time.Second)
+					continue
+				}
+				actorstest.Sleep(2 * time.Minute)
+				_, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
+				if down := app.DownActors(s.system); err != nil || len(down) > 0 {
+					t.Errorf("%v: the call returns %v, and the alarms are %v", calls, err, down)
+				}
 			}
-			actorstest.Sleep(2 * time.Minute)
-			_, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
-			if down := app.DownActors(s.system); err != nil || len(down) > 0 {
-				t.Errorf("the call returns %v, and the alarms are %v", err, down)
-			}
-		}
-	})
+		})
+	}
 }
 
 // The book is busy for three minutes, and is restarted meanwhile.
