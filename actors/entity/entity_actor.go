@@ -48,9 +48,10 @@ func (u *unit) adopt(c actor.Context) {
 }
 
 // refuseName takes a persistent actor that has been refused at or below the entity's substitute name. The entity runs on without a descendant.
-// Once it is abandoned, nobody needs that actor, and a sound successor may have the entity's own name.
+// Once it stops or is abandoned, nobody needs that actor, and a sound successor may have the entity's own name.
 func (e *Entity) refuseName(name string, _ error) {
-	if !e.slot.abandoned.Load() {
+	isOwnEnd := name == e.pid.GetId() && e.stopping
+	if !isOwnEnd && !e.slot.abandoned.Load() {
 		e.needsOwnName.Store(true)
 		supervisor.ReportLapse(e.slot.unit.system, e.pid, name, e.slot.name())
 	}
@@ -121,6 +122,10 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 		e.ending(next, c, envelope)
 		e.end()
 		return
+	case *actor.Terminated:
+		if e.stopping {
+			defer e.notePanic(c.ActorSystem())
+		}
 	}
 	if !e.slot.running.Load() { // a mailbox that spawn has refused
 		return
@@ -216,15 +221,18 @@ func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, 
 	next(c, envelope)
 }
 
-// ending delivers one of the last two messages. After a panic in one of them protoactor would never end the actor.
+// ending delivers Stopping or Stopped.
 func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	defer func() {
-		if v := recover(); v != nil {
-			guardian{}.note(c.ActorSystem(), e.pid, v)
-		}
-	}()
+	defer e.notePanic(c.ActorSystem())
 	e.current, e.mayWrite = nil, true
 	next(c, envelope)
+}
+
+// notePanic is deferred around each message of a stop. After a panic in one of them protoactor would never end the actor.
+func (e *Entity) notePanic(system *actor.ActorSystem) {
+	if v := recover(); v != nil {
+		guardian{}.note(system, e.pid, v)
+	}
 }
 
 // crashes has the reason of each actor, by its *actor.PID, from its failure until its end.

@@ -245,3 +245,56 @@ func TestAPersistentEntityIsDownWithAnAlarmWhileItsPredecessorIsInStopped(t *tes
 		}
 	})
 }
+
+// A lateSaver writes only in Stopped, so its journals are alike until then.
+type lateSaver struct{ persistence.Mixin }
+
+func (l *lateSaver) Receive(c actor.Context) {
+	switch msg := c.Message().(type) {
+	case *wrapperspb.Int64Value:
+		time.Sleep(time.Duration(msg.GetValue()))
+		c.Respond(wrapperspb.String(c.Self().GetId()))
+	case *actor.Stopped:
+		l.PersistSnapshot(wrapperspb.String(c.Self().GetId()))
+	}
+}
+
+func TestAnEntityThatIsRefusedInItsLastMessageLeavesNoAlarm(t *testing.T) {
+	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	props := actor.PropsFromProducer(func() actor.Actor { return &lateSaver{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
+	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Minute}, func(t *testing.T, s *site) {
+		_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(time.Minute)))
+		actorstest.Sleep(10 * time.Second)
+		name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
+		if actorstest.Sleep(10 * time.Minute); err != nil || !strings.HasSuffix(name.GetValue(), "#2") || len(app.DownActors(s.system)) > 0 {
+			t.Errorf("%q has answered with %v, and the alarms are %v", name.GetValue(), err, app.DownActors(s.system))
+		}
+	})
+}
+
+// The child ends by itself after the first call, and with its idle parent after the second.
+func TestAnEntityThatPanicsAtTheEndOfItsChildEndsAndFreesItsName(t *testing.T) {
+	var starts atomic.Int64
+	props := actor.PropsFromFunc(func(c actor.Context) {
+		switch c.Message().(type) {
+		case *actor.Started:
+			child := c.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+			if root := c.ActorSystem().Root; starts.Add(1) == 1 {
+				time.AfterFunc(time.Second, func() { root.Stop(child) })
+			}
+		case *actor.Terminated:
+			panic("no child")
+		case *wrapperspb.Int64Value:
+			c.Respond(wrapperspb.String(c.Self().GetId()))
+		}
+	})
+	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Minute}, func(t *testing.T, s *site) {
+		for i, pause := range []time.Duration{5 * time.Second, 10 * time.Minute, 10 * time.Minute} {
+			name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
+			if err != nil || strings.Contains(name.GetValue(), "#") || starts.Load() != int64(i+1) {
+				t.Errorf("call %d: %q has answered with %v, after %d starts", i, name.GetValue(), err, starts.Load())
+			}
+			actorstest.Sleep(pause)
+		}
+	})
+}

@@ -42,7 +42,8 @@ func WithSubstituteName(own string, refused func(name string, why error)) actor.
 }
 
 // WithNameKept lets an actor of Proto.Actor's persistence count for IsNameTaken until it has handled *actor.Stopped, where it may still write.
-// Proto.Actor frees the name before that. The option comes after the receiver middleware. A Nursery adds it; programs have no use for it.
+// Proto.Actor frees the name before that, and never after a panic during the stop; such a panic is only logged. The option comes after
+// the receiver middleware. A Nursery adds it; programs have no use for it.
 func WithNameKept() actor.PropsOption { return hostapi.NoteClosing }
 
 // IsNameTaken reports whether a local actor has a name, or keeps it by WithNameKept. Programs have no use for it.

@@ -1,6 +1,9 @@
 package hostapi
 
 import (
+	"log/slog"
+	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -8,28 +11,31 @@ import (
 	"github.com/asynkron/protoactor-go/extensions"
 )
 
-// Proto.Actor frees an actor's name before the actor handles Stopped, where a persistent one may still write to its journal. So BearerOf
-// counts that actor as the bearer of its name until Stopped has returned. The registry is left as Proto.Actor has it.
+// The successor of a persistent actor needs its name, so this file sees to the end of that actor:
+//
+//  1. Proto.Actor frees the name before Stopped, where the actor may still write to its journal. BearerOf counts the actor as the bearer
+//     until Stopped has returned. The registry is left as Proto.Actor has it.
+//  2. After a panic during a stop, Proto.Actor would never free the name. That panic is logged, and the stop goes on.
 
 // BearerOf returns the process that has a name, or nil.
 func BearerOf(system *actor.ActorSystem, name string) actor.Process {
 	if proc, isTaken := system.ProcessRegistry.GetLocal(name); isTaken { // first, because a closing becomes final before the name is freed
 		return proc
 	}
-	if c := closingsOf(system).find(name); c != nil && c.isFinal.Load() {
+	if c := closingsOf(system).latest(name, func(c *closing) bool { return c.isFinal.Load() }); c != nil {
 		return c.process
 	}
 	return nil
 }
 
-// NoteClosing is an option that shows a persistent actor to BearerOf while it handles Stopped.
+// NoteClosing is an option that applies both rules to a persistent actor.
 func NoteClosing(props *actor.Props) {
 	precedeMiddleware(props, func(next actor.ReceiverFunc) actor.ReceiverFunc {
 		return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
 			switch envelope.Message.(type) {
 			case *actor.Stopping, *actor.Terminated, *actor.Stopped:
 				if _, is := c.Actor().(persistent); is {
-					closingsOf(c.ActorSystem()).receive(next, c, envelope)
+					receiveClosing(next, c, envelope)
 					return
 				}
 			}
@@ -38,15 +44,52 @@ func NoteClosing(props *actor.Props) {
 	})
 }
 
+// receiveClosing delivers Stopping, Terminated or Stopped to a persistent actor. Stopped follows the first of the others that leaves it no child.
+func receiveClosing(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	all, self := closingsOf(c.ActorSystem()), c.Self()
+	if _, begins := envelope.Message.(*actor.Stopping); begins {
+		all.add(c.ActorSystem(), self)
+	}
+	own := all.find(self)
+	if own == nil {
+		next(c, envelope)
+		return
+	}
+	if _, ends := envelope.Message.(*actor.Stopped); ends {
+		own.isFinal.Store(true) // an outer middleware may have kept the last Terminated
+		defer all.remove(own)
+		next(c, envelope)
+		return
+	}
+	receiveDespitePanic(next, c, envelope)
+	if parent, is := c.(actor.Context); is && len(parent.Children()) == 0 {
+		own.isFinal.Store(true)
+	}
+}
+
+func receiveDespitePanic(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+	defer func() {
+		if v := recover(); v != nil {
+			c.ActorSystem().Logger().Error("panic in a persistent actor that is being stopped",
+				slog.String("actor", c.Self().GetId()), slog.Any("panic", v), slog.String("stack", string(debug.Stack())))
+		}
+	}()
+	next(c, envelope)
+}
+
 // A closing is a persistent actor that has begun to stop. Until it is final, it has its name only by the registry, from which a member takes
-// the names of an abandoned tree.
+// the names of an abandoned tree. So several can have one name.
 type closing struct {
-	process actor.Process
-	isFinal atomic.Bool // only Stopped is left
+	self    *actor.PID    // the very pointer that the actor has as its own
+	process actor.Process // what the registry had under the name
+	isFinal atomic.Bool   // only Stopped is left
 }
 
 // closings are those of one actor system.
-type closings struct{ byName sync.Map }
+type closings struct {
+	mu     sync.Mutex
+	byName map[string][]*closing
+}
 
 var closingsID = extensions.NextExtensionID()
 
@@ -54,36 +97,37 @@ var closingsID = extensions.NextExtensionID()
 func (*closings) ExtensionID() extensions.ExtensionID { return closingsID }
 
 func closingsOf(system *actor.ActorSystem) *closings {
-	return ExtensionOf(system, closingsID, func(*actor.ActorSystem) *closings { return &closings{} })
+	return ExtensionOf(system, closingsID, func(*actor.ActorSystem) *closings { return &closings{byName: map[string][]*closing{}} })
 }
 
-func (all *closings) find(name string) *closing {
-	entry, _ := all.byName.Load(name)
-	c, _ := entry.(*closing)
-	return c
+func (all *closings) add(system *actor.ActorSystem, self *actor.PID) {
+	proc, _ := system.ProcessRegistry.GetLocal(self.GetId())
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.byName[self.GetId()] = append(all.byName[self.GetId()], &closing{self: self, process: proc})
 }
 
-// receive delivers Stopping, Terminated or Stopped to a persistent actor. Stopped follows the first of the others that leaves it no child.
-func (all *closings) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	name, registry := c.Self().GetId(), c.ActorSystem().ProcessRegistry
-	switch envelope.Message.(type) {
-	case *actor.Stopping:
-		if proc, hasName := registry.GetLocal(name); hasName {
-			all.byName.Store(name, &closing{process: proc})
+func (all *closings) remove(c *closing) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	name := c.self.GetId()
+	all.byName[name] = slices.DeleteFunc(all.byName[name], func(other *closing) bool { return other.self == c.self })
+	if len(all.byName[name]) == 0 {
+		delete(all.byName, name)
+	}
+}
+
+func (all *closings) find(self *actor.PID) *closing {
+	return all.latest(self.GetId(), func(c *closing) bool { return c.self == self })
+}
+
+func (all *closings) latest(name string, matches func(*closing) bool) *closing {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, c := range slices.Backward(all.byName[name]) {
+		if matches(c) {
+			return c
 		}
-	case *actor.Stopped:
-		defer all.byName.Delete(name)
-		if own := all.find(name); own != nil { // another middleware may have caught a panic of Stopping
-			own.isFinal.Store(true)
-		}
 	}
-	next(c, envelope)
-	own := all.find(name)
-	if own == nil {
-		return
-	}
-	bearer, _ := registry.GetLocal(name)
-	if parent, is := c.(actor.Context); is && bearer == own.process && len(parent.Children()) == 0 {
-		own.isFinal.Store(true)
-	}
+	return nil
 }

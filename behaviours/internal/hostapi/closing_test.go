@@ -1,6 +1,7 @@
 package hostapi_test
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -21,7 +22,8 @@ func (journaled) Recovering() bool             { return false }
 type closingScene struct {
 	slowIn    string // "Stopping", "its child", "Stopped", or "the gap" between the loss of its name and Stopped
 	hasChild  bool
-	panics    bool // in Stopping, which an outer middleware catches
+	panics    bool // in Stopping and Terminated
+	isDeaf    bool // an outer middleware keeps Terminated from it
 	isEvicted bool // its name is taken from the registry after ten seconds
 	isPlain   bool
 }
@@ -42,7 +44,7 @@ func (s closingScene) receive(c actor.Context) {
 				}
 			}))
 		}
-	case *actor.Stopping:
+	case *actor.Stopping, *actor.Terminated:
 		if s.pause("Stopping"); s.panics {
 			panic("no cleanup")
 		}
@@ -51,6 +53,9 @@ func (s closingScene) receive(c actor.Context) {
 	}
 }
 
+// passOn stands in for persistence.Using.
+func passOn(next actor.ReceiverFunc) actor.ReceiverFunc { return next }
+
 func (s closingScene) props() *actor.Props {
 	produce := func() actor.Actor {
 		if s.isPlain {
@@ -58,13 +63,16 @@ func (s closingScene) props() *actor.Props {
 		}
 		return journaled{s.receive}
 	}
-	props := actor.PropsFromProducer(produce, actor.WithReceiverMiddleware(func(next actor.ReceiverFunc) actor.ReceiverFunc { return next }))
-	hostapi.NoteClosing(props)
+	props := actor.PropsFromProducer(produce, actor.WithReceiverMiddleware(passOn), hostapi.NoteClosing)
 	hostapi.PrecedeMiddleware(props, func(next actor.ReceiverFunc) actor.ReceiverFunc {
 		return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-			defer func() { _ = recover() }()
-			if _, is := envelope.Message.(*actor.Stopped); is {
+			switch envelope.Message.(type) {
+			case *actor.Stopped:
 				s.pause("the gap")
+			case *actor.Terminated:
+				if s.isDeaf {
+					return
+				}
 			}
 			next(c, envelope)
 		}
@@ -76,6 +84,8 @@ func TestAPersistentActorBearsItsNameUntilStoppedHasReturned(t *testing.T) {
 	for scene, want := range map[closingScene]bool{
 		{slowIn: "Stopped"}:                                    true,
 		{slowIn: "Stopped", panics: true}:                      true,
+		{slowIn: "Stopped", panics: true, hasChild: true}:      true,
+		{slowIn: "Stopped", isDeaf: true, hasChild: true}:      true,
 		{slowIn: "Stopped", isPlain: true}:                     false,
 		{slowIn: "the gap"}:                                    true,
 		{slowIn: "the gap", hasChild: true}:                    true,
@@ -99,23 +109,42 @@ func TestAPersistentActorBearsItsNameUntilStoppedHasReturned(t *testing.T) {
 	}
 }
 
-// An evicted actor may get its Stopped under another name, which would leave the first one taken for ever.
-func TestAnActorThatWasEvictedInStoppingDoesNotTakeItsNameBack(t *testing.T) {
+func TestTheEndOfAnEvictedActorLeavesTheNameToItsSuccessor(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		props := closingScene{slowIn: "Stopping"}.props()
-		hostapi.PrecedeMiddleware(props, func(next actor.ReceiverFunc) actor.ReceiverFunc {
-			return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-				if _, is := envelope.Message.(*actor.Stopped); !is {
-					next(c, envelope)
-				}
-			}
-		})
-		pid, _ := system.Root.SpawnNamed(props, "book")
-		system.Root.Stop(pid)
-		actorstest.Sleep(10 * time.Second)
-		system.ProcessRegistry.Remove(pid)
+		first, _ := system.Root.SpawnNamed(closingScene{slowIn: "Stopping"}.props(), "book")
+		system.Root.Stop(first)
+		actorstest.Sleep(30 * time.Second)
+		system.ProcessRegistry.Remove(first)
+		second, _ := system.Root.SpawnNamed(closingScene{slowIn: "Stopped"}.props(), "book")
+		own := hostapi.BearerOf(system, "book")
+		system.Root.Stop(second)
+		if actorstest.Sleep(45 * time.Second); hostapi.BearerOf(system, "book") != own {
+			t.Error("the successor has lost its name in Stopped")
+		}
 		if actorstest.Sleep(time.Minute); hostapi.BearerOf(system, "book") != nil {
-			t.Error("the name is taken")
+			t.Error("the name has a bearer after the end")
+		}
+	})
+}
+
+func TestAPanicOutsideOfAStopGoesToTheSupervisorOfAPersistentActor(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		var starts atomic.Int64
+		props := actor.PropsFromProducer(func() actor.Actor {
+			return journaled{func(c actor.Context) {
+				switch c.Message().(type) {
+				case *actor.Started:
+					if starts.Add(1) == 1 {
+						c.Stop(c.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+					}
+				case *actor.Terminated:
+					panic("no child")
+				}
+			}}
+		}, actor.WithReceiverMiddleware(passOn), hostapi.NoteClosing)
+		system.Root.Spawn(props)
+		if actorstest.Sleep(time.Second); starts.Load() != 2 {
+			t.Errorf("%d starts", starts.Load())
 		}
 	})
 }
