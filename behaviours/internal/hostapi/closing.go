@@ -81,7 +81,7 @@ func receiveDespitePanic(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 // the names of an abandoned tree. So several can have one name.
 type closing struct {
 	self    *actor.PID    // the very pointer that the actor has as its own
-	process actor.Process // what the registry had under the name
+	process actor.Process // the bearer of the name when the stop began
 	isFinal atomic.Bool   // only Stopped is left
 }
 
