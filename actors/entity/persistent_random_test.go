@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 const keeperTimeout = 3 * time.Second
