@@ -30,7 +30,7 @@ type bookkeeper struct {
 }
 
 func (k *bookkeeper) props() *actor.Props {
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	return actor.PropsFromFunc(func(c actor.Context) {
 		k.note(c)

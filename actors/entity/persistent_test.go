@@ -3,6 +3,7 @@ package entity_test
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -29,6 +30,26 @@ func (j *journaled) Receive(c actor.Context) {
 	}
 }
 
+// snapshots may be read beside a write, which Proto.Actor's provider alone does not allow.
+type snapshots struct {
+	persistence.ProviderState
+	mu sync.Mutex
+}
+
+func newSnapshots() *snapshots { return &snapshots{ProviderState: persistence.NewInMemoryProvider(9)} }
+
+func (s *snapshots) GetSnapshot(name string) (any, int, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.ProviderState.GetSnapshot(name)
+}
+
+func (s *snapshots) PersistSnapshot(name string, index int, snapshot proto.Message) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.ProviderState.PersistSnapshot(name, index, snapshot)
+}
+
 type journalsByName struct{ persistence.ProviderState }
 
 func (j journalsByName) GetState() persistence.ProviderState { return j }
@@ -45,8 +66,8 @@ func (j oneJournal) PersistSnapshot(_ string, index int, snapshot proto.Message)
 
 func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
 	for provider, want := range map[persistence.Provider]string{
-		journalsByName{persistence.NewInMemoryProvider(9)}: "its journal goes by its name",
-		oneJournal{persistence.NewInMemoryProvider(9)}:     "<nil>",
+		journalsByName{newSnapshots()}: "its journal goes by its name",
+		oneJournal{newSnapshots()}:     "<nil>",
 	} {
 		props := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 		runProps(t, props, entity.Config{Timeout: time.Second}, func(t *testing.T, s *site) {
@@ -70,7 +91,7 @@ func TestAPersistentEntityHasItsJournalOrFails(t *testing.T) {
 
 // The entity hangs for a minute. Then casts keep it from being idle. It leaves calls to its book.
 func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	var starts, casts atomic.Int64
 	props := actor.PropsFromFunc(func(c actor.Context) {
@@ -139,7 +160,7 @@ func TestAnAbandonedEntityThatLacksItsPersistentChildRaisesNoAlarm(t *testing.T)
 
 // The book is busy for three minutes, and is restarted meanwhile.
 func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	props := actor.PropsFromFunc(func(c actor.Context) {
 		switch c.Message().(type) {
@@ -178,7 +199,7 @@ func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
 // Its next message starts an entity again, perhaps on another member, so it is not down.
 func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 	var self atomic.Pointer[actor.PID]
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	book := actor.PropsFromProducer(func() actor.Actor { return &journaled{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	props := supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
 		{ID: "book", Props: book, Start: 20 * time.Second}, {ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
@@ -219,7 +240,7 @@ func (s *slowCloser) Receive(c actor.Context) {
 // Proto.Actor has freed the name by then, but the actor may still write.
 func TestAPersistentEntityIsDownWithAnAlarmWhileItsPredecessorIsInStopped(t *testing.T) {
 	var hasClosed atomic.Bool
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	props := actor.PropsFromProducer(func() actor.Actor { return &slowCloser{hasClosed: &hasClosed} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Minute}, func(t *testing.T, s *site) {
 		call := func() (string, error) {
@@ -260,7 +281,7 @@ func (l *lateSaver) Receive(c actor.Context) {
 }
 
 func TestAnEntityThatIsRefusedInItsLastMessageLeavesNoAlarm(t *testing.T) {
-	provider := journalsByName{persistence.NewInMemoryProvider(9)}
+	provider := journalsByName{newSnapshots()}
 	props := actor.PropsFromProducer(func() actor.Actor { return &lateSaver{} }, actor.WithReceiverMiddleware(persistence.Using(provider)))
 	runProps(t, props, entity.Config{Timeout: 3 * time.Second, Idle: time.Minute}, func(t *testing.T, s *site) {
 		_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(time.Minute)))
