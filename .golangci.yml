@@ -106,7 +106,7 @@ linters:
       - path: (^|/)routers(_hung|_poison)?_test\.go$ # users' trees have routers; these files are not built with the race detector
         text: protoactor-go/router
         linters: [depguard]
-      - path: _test\.go$|^(bench|actors/grain|cluster/banktest)/ # released ways stay tested and measured, and grain.App has no group's name
+      - path: _test\.go$|^(bench|actors/grain|bench/rig/banktest)/ # released ways stay tested and measured, and grain.App has no group's name
         text: 'SA1019: \S*\b(entity\.App|replicated\.Open) is deprecated'
         linters: [staticcheck]
       - text: "exported (const|var)|exported method Defaults\\." # explained beside the name, or by the interface

@@ -17,8 +17,8 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

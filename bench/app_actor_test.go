@@ -7,7 +7,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )

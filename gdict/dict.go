@@ -11,7 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // DefaultTimeout is how long a write waits when its context has no deadline.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 const (

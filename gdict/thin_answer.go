@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // answerQuery is a replica's part of a thin member's read. It answers the queries of a batch from one state, until they have cost pageBytes.

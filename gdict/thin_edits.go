@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // An edit is a write of an entity's state by anybody but a unit, such as an operator. A thin member does not follow the state, so each excerpt

@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/coverage"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // pageBytes is how much of the dictionary the leader reads for the pages of one excerpt, or for one query. The last entry may go beyond it.

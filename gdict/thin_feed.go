@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/coverage"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // keepFeed makes a server keep only about so many small changes of each topic.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/gendac/gendac/gdict/entitydata"
 	"github.com/gendac/gendac/gdict/internal/coverage"
 	"github.com/gendac/gendac/gdict/internal/wire"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 const (

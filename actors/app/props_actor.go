@@ -10,8 +10,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
 
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/sched"
 )
 
 // A treeActor is one actor of a tree, across the restarts that protoactor gives it. It stands in three places:

@@ -9,8 +9,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/sched"
 )
 
 // A tree knows every living actor of one activation, also those that a supervisor has abandoned.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/health"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )

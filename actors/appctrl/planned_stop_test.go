@@ -16,7 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

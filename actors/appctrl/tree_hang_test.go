@@ -12,7 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/actors/health"
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/shape"
 )
 
 // An application is what all instances of one App share.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // The digest of a request has parts. Two requests are the same if one part is.

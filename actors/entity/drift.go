@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
 // An Entity is one life of the actor of a key. Key, Address, Role and Token are for any goroutine. Call its other methods only in the

@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // An Inspection is where a key lives, and what is stored of it.

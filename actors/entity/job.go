@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

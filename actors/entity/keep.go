@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/shape"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
 // Neither of these errors changes the stored state. At the caller they are also ErrCrashed.

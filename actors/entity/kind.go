@@ -9,7 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genserver"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // A Kind is the entities of one group: its name, their code and their Config. Give it to program.Main, or give its App to a member.

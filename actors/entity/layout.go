@@ -2,7 +2,7 @@ package entity
 
 import (
 	"github.com/gendac/gendac/actors/entity/internal/layout"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // Layout is what a member gives gdict.EntityLayout; programs have no use for it.

@@ -7,7 +7,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A localGroup does for all units of one group on one member what would be wasted on each: it looks for due messages, watches the

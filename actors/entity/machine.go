@@ -17,7 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genstatem"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // A genstatem's state, timeouts and postponed casts are stored beside its data. A live machine runs its timeouts itself, and a resumed one

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
 // Register lets values of T be messages and replies of entities, beside protobuf messages. They travel and are stored as JSON under the

@@ -2,7 +2,7 @@ package entity
 
 import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 )
 
 // A rehearsal is how package entitytest watches an application. With one, handlers get a freshly decoded state in each turn.

@@ -3,7 +3,7 @@ package entity
 import (
 	"sync"
 
-	"github.com/gendac/gendac/behaviours/sched"
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 )
 
 // A runQueue runs the slots of a member that have work. One goroutine takes slot after slot, which costs much less than a new goroutine

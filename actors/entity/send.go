@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
-	"github.com/gendac/gendac/behaviours/clustertime"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

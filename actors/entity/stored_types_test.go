@@ -13,9 +13,9 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genstatem"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
-	"github.com/gendac/gendac/behaviours/shape"
 	"github.com/gendac/gendac/gdict"
 )
 

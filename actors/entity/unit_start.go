@@ -19,7 +19,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
-	"github.com/gendac/gendac/behaviours/clustertime"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -11,9 +11,9 @@ import (
 	"sync"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/shape"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
 // usedTypes compares the types of actors that declare none, when they are first loaded or stored, and those of all durable messages to

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 )
 
 const (

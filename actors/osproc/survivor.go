@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/osproc/clients"
 	"github.com/gendac/gendac/actors/osproc/internal/listener"
+	"github.com/gendac/gendac/actors/plumbing/clients"
 )
 
 // A survivor is a service that outlives its command, as a container does. Only a probe can tell whether there is one:

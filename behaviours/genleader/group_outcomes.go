@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

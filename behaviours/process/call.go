@@ -9,7 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // DefaultTimeout is how long a Call waits if its context has no deadline.
@@ -85,7 +85,7 @@ func Respond(from From, value any, err error) bool {
 // not an R; ErrUnsupported if the target does not know the request; and otherwise the error that the target answered
 // with, unchanged.
 //
-// The target may be on another member, if something carries messages there (see Connect; cluster/remoting does). Requests
+// The target may be on another member, if something carries messages there (see Connect; a member does). Requests
 // and replies must then be protobuf messages of types that both members know, or nil: a call with another request fails
 // with ErrUnsupported, with another reply with ErrBadReply. Errors come back as *RemoteError, *ExitError, or the sentinel
 // itself. If there is no connection to the member, or it is lost, the error is ErrNodeDown. If a connection breaks and is

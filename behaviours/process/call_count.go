@@ -5,7 +5,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // Outcomes is where a member finds how the calls to its users' code have ended; programs have no use for it.

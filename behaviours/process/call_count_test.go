@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 func TestHowAnAnswerCounts(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A call is repeated, or reported as not handled, only on proof that no handler has seen it:

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 func TestACallThatOneWorkerSkipsIsSkippedByAll(t *testing.T) {

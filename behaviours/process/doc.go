@@ -26,4 +26,4 @@ package process
 // EnvelopeVersion is the version of Envelope that this code writes. A receiver refuses a newer one and survives it.
 const EnvelopeVersion = 1
 
-//go:generate sh -c "bin=$DOLLAR(mktemp -d) && go build -o $DOLLAR{bin} google.golang.org/protobuf/cmd/protoc-gen-go && PATH=$DOLLAR{bin}:$DOLLAR{PATH} protoc --go_out=. --go_opt=paths=source_relative envelope.proto; rm -r $DOLLAR{bin}"
+//go:generate sh -c "protoc --plugin=protoc-gen-go=$DOLLAR(go tool -n protoc-gen-go) -I gendac/process/v1=. --go_out=module=github.com/gendac/gendac/behaviours/process:. *.proto"

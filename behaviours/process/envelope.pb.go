@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: envelope.proto
+// source: gendac/process/v1/envelope.proto
 
 package process
 
@@ -45,7 +45,7 @@ type Envelope struct {
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_envelope_proto_msgTypes[0]
+	mi := &file_gendac_process_v1_envelope_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -57,7 +57,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_envelope_proto_msgTypes[0]
+	mi := &file_gendac_process_v1_envelope_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -70,7 +70,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_envelope_proto_rawDescGZIP(), []int{0}
+	return file_gendac_process_v1_envelope_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Envelope) GetVersion() uint32 {
@@ -122,11 +122,11 @@ func (x *Envelope) GetBody() []byte {
 	return nil
 }
 
-var File_envelope_proto protoreflect.FileDescriptor
+var File_gendac_process_v1_envelope_proto protoreflect.FileDescriptor
 
-const file_envelope_proto_rawDesc = "" +
+const file_gendac_process_v1_envelope_proto_rawDesc = "" +
 	"\n" +
-	"\x0eenvelope.proto\x12\x11gendac.process.v1\"\xc4\x01\n" +
+	" gendac/process/v1/envelope.proto\x12\x11gendac.process.v1\"\xc4\x01\n" +
 	"\bEnvelope\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -137,22 +137,22 @@ const file_envelope_proto_rawDesc = "" +
 	"\x04body\x18\a \x01(\fR\x04bodyB5Z3github.com/gendac/gendac/behaviours/process;processb\x06proto3"
 
 var (
-	file_envelope_proto_rawDescOnce sync.Once
-	file_envelope_proto_rawDescData []byte
+	file_gendac_process_v1_envelope_proto_rawDescOnce sync.Once
+	file_gendac_process_v1_envelope_proto_rawDescData []byte
 )
 
-func file_envelope_proto_rawDescGZIP() []byte {
-	file_envelope_proto_rawDescOnce.Do(func() {
-		file_envelope_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_envelope_proto_rawDesc), len(file_envelope_proto_rawDesc)))
+func file_gendac_process_v1_envelope_proto_rawDescGZIP() []byte {
+	file_gendac_process_v1_envelope_proto_rawDescOnce.Do(func() {
+		file_gendac_process_v1_envelope_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_process_v1_envelope_proto_rawDesc), len(file_gendac_process_v1_envelope_proto_rawDesc)))
 	})
-	return file_envelope_proto_rawDescData
+	return file_gendac_process_v1_envelope_proto_rawDescData
 }
 
-var file_envelope_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
-var file_envelope_proto_goTypes = []any{
+var file_gendac_process_v1_envelope_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_gendac_process_v1_envelope_proto_goTypes = []any{
 	(*Envelope)(nil), // 0: gendac.process.v1.Envelope
 }
-var file_envelope_proto_depIdxs = []int32{
+var file_gendac_process_v1_envelope_proto_depIdxs = []int32{
 	0, // [0:0] is the sub-list for method output_type
 	0, // [0:0] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
@@ -160,26 +160,26 @@ var file_envelope_proto_depIdxs = []int32{
 	0, // [0:0] is the sub-list for field type_name
 }
 
-func init() { file_envelope_proto_init() }
-func file_envelope_proto_init() {
-	if File_envelope_proto != nil {
+func init() { file_gendac_process_v1_envelope_proto_init() }
+func file_gendac_process_v1_envelope_proto_init() {
+	if File_gendac_process_v1_envelope_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_envelope_proto_rawDesc), len(file_envelope_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_process_v1_envelope_proto_rawDesc), len(file_gendac_process_v1_envelope_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   1,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_envelope_proto_goTypes,
-		DependencyIndexes: file_envelope_proto_depIdxs,
-		MessageInfos:      file_envelope_proto_msgTypes,
+		GoTypes:           file_gendac_process_v1_envelope_proto_goTypes,
+		DependencyIndexes: file_gendac_process_v1_envelope_proto_depIdxs,
+		MessageInfos:      file_gendac_process_v1_envelope_proto_msgTypes,
 	}.Build()
-	File_envelope_proto = out.File
-	file_envelope_proto_goTypes = nil
-	file_envelope_proto_depIdxs = nil
+	File_gendac_process_v1_envelope_proto = out.File
+	file_gendac_process_v1_envelope_proto_goTypes = nil
+	file_gendac_process_v1_envelope_proto_depIdxs = nil
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/asynkron/protoactor-go/extensions"
 
 	"github.com/gendac/gendac/behaviours/internal/hostapi"
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
-	"github.com/gendac/gendac/behaviours/sched"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 )
 
 // A Ref names one call or one monitor. Incarnation is the one of the system that made it; Seq is unique within that.

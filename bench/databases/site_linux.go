@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 const (

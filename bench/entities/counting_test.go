@@ -7,8 +7,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

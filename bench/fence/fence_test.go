@@ -14,7 +14,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/gendac/gendac/actors/app/fence"
-	"github.com/gendac/gendac/actors/app/fence/fencetest"
+	"github.com/gendac/gendac/bench/rig/fencetest"
 )
 
 // openSQLite returns a new database in a file.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // Check ends the test on an error.

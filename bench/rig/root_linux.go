@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // endWithParent covers a test binary that is interrupted or times out, and so runs no cleanup.

@@ -3,7 +3,7 @@ package admin
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // An Actor is one actor of a member at one moment. The fields from Behaviour on are empty unless it was inspected.

@@ -5,7 +5,7 @@ import (
 
 	"connectrpc.com/connect/v2"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // A founderBackend is a Backend whose member can found a cluster on command.

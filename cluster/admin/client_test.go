@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/gdict"
 )
 

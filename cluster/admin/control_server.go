@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/gdict"
 )
 

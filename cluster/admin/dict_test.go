@@ -20,7 +20,7 @@ import (
 	"connectrpc.com/connect/v2/connecthttp"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/backup"
 	"github.com/gendac/gendac/gdict/gdicttest"

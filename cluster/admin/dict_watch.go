@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/gdict"
 )
 

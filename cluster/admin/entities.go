@@ -13,7 +13,7 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // An Entity is where a key lives, and what is stored of it.

@@ -15,7 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/descriptors"
+	"github.com/gendac/gendac/cluster/internal/links/descriptors"
 )
 
 const (

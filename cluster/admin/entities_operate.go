@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/internal/plural"
 )
 

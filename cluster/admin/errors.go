@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/internal/feature"
+	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 )
 
 // A gate says by what callers are known, and under which names they reach the member.

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/keyring"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/model"
 )
 

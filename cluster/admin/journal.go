@@ -5,8 +5,8 @@ import (
 	"errors"
 	"iter"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
-	"github.com/gendac/gendac/cluster/internal/redact"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/redact"
 	"github.com/gendac/gendac/cluster/model"
 )
 

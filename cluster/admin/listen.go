@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 )
 
 // UnixPrefix begins an address that is the path of a Unix socket: "unix:/run/gendac/a1.sock".

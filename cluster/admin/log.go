@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"github.com/gendac/gendac/actors/tail"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/actors/plumbing/tail"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // logWait is how long a question for the next line waits at most. It is less than what one member waits for another.

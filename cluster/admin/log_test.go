@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 )
 
 // A scribe is a member with a log, which may be started again.

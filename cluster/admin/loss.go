@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // A migrationsBackend is a Backend that can move groups of entities.

@@ -3,7 +3,7 @@ package admin
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // Overview implements the procedure of that name.

@@ -3,7 +3,7 @@ package admin
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // A Prover is a Backend whose member may have to prove its revision in a rollout: see docs/operate/releases.md.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // maxName is how many bytes the name of a group or a member may have.

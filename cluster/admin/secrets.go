@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gendac/gendac/cluster/internal/redact"
+	"github.com/gendac/gendac/cluster/internal/operate/redact"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )

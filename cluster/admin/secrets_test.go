@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/gdicttest"
 )

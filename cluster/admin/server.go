@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/tail"
-	"github.com/gendac/gendac/cluster/descriptors"
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/actors/plumbing/tail"
+	"github.com/gendac/gendac/cluster/internal/links/descriptors"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
-	"github.com/gendac/gendac/cluster/internal/redact"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/redact"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"iter"
 
-	"github.com/gendac/gendac/cluster/admin/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
 // Units implements the procedure of that name.

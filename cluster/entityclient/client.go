@@ -22,7 +22,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/cluster/admin"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 func TestAFaultJustOutsideADatabasesExcuseIsFound(t *testing.T) {

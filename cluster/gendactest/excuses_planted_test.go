@@ -9,7 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/rig/banktest"
 	"github.com/gendac/gendac/cluster/placement"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/gendac/gendac/cluster/planner"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 )
 
 var (

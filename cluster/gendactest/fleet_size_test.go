@@ -14,8 +14,8 @@ import (
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/cluster/internal/deep"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
-	outcomes "github.com/gendac/gendac/behaviours/outcome"
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

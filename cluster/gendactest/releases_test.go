@@ -20,9 +20,9 @@ import (
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/gendactest/testdata/badmeters"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // The meters are the program whose releases are rolled out. A reading adds its Wh at once, and again by a reminder.

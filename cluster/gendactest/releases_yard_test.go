@@ -18,9 +18,9 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestAProcessOpensItsStoreOnceARestoreIsResumed(t *testing.T) {

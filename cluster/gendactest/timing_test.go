@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // ledFromOutside is the pair on m2 and m3, while m1 leads.

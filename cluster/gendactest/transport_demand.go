@@ -3,7 +3,7 @@ package gendactest
 import (
 	"time"
 
-	"github.com/gendac/gendac/cluster/internal/demand"
+	"github.com/gendac/gendac/cluster/internal/links/demand"
 )
 
 // idleLink is for how long an unused link between thin members stays. It is short, so that many end in a run.

@@ -17,7 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/rig/banktest"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/rig/banktest"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/rig/banktest"
 )
 
 // walletSite is the site of TestOperations with entities and durable messages.

@@ -41,8 +41,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // ErrUnsupported is returned by Start where no guard exists.

@@ -21,9 +21,9 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/guard"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // memberVariable makes this test binary a member with a guard. It holds a memberConfig.

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
 
 // TestEachPeerIsToldUntilItAnswers: one that does not listen yet is tried again, one that does not believe it is left alone, and one that is

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // retryingTitle is the name of a guard that outlives its member to retry a stop, or to report a survivor. A service manager must neither wait for it nor kill it.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
 )
 
 // watchSurvivors tells the cluster of the services that have outlived their commands while the member lives, and may be paused.

@@ -12,10 +12,10 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // changed is a changed copy of the specification that a member runs by.

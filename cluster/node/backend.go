@@ -7,9 +7,9 @@ import (
 	"iter"
 	"time"
 
-	"github.com/gendac/gendac/cluster/actortree"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/operate/actortree"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/internal/feature"
+	"github.com/gendac/gendac/cluster/internal/control/feature"
 )
 
 // StartMigration answers Migrations/Start of the admin API.

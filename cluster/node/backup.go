@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/archive"
-	"github.com/gendac/gendac/cluster/internal/fitness"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
 )
 
 // A groupBackup adds the groups that are no dictionaries to an archive. A group that has no image is left out, so that it does not cost the

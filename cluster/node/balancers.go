@@ -8,9 +8,9 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/agentcheck"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
-	"github.com/gendac/gendac/cluster/roles/agentcheck"
 )
 
 const (

@@ -7,8 +7,14 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
+
+// TLS names the files for mutual TLS: CertFile, KeyFile and CAFile. Both ends of a link present their CertFile, and accept certificates
+// that CAFile has signed. A certificate must be valid for client and server use, and name its member as a DNS name. The files are read
+// again when they change. See docs/operate/security.md.
+type TLS = remoting.TLS
 
 // adminKeys are the certificate of the admin API, and the authorities of its users; nil if no other machine reaches it, or there are none. They
 // are the files of the links, unless it is given its own.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/keyring"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/telemetry"
 )

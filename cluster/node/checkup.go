@@ -11,8 +11,8 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // The timing that all clusters here use: the defaults.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/actors/osproc/clients"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/actors/plumbing/clients"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -15,13 +15,12 @@ import (
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
+	"github.com/gendac/gendac/cluster/internal/operate/page"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/page"
 	"github.com/gendac/gendac/cluster/placement"
-	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/telemetry"
@@ -70,7 +69,7 @@ type Config struct {
 	CheckRestart func(context.Context) error
 	Outputs      *osproc.Outputs // where the applications of Process keep their output, for "gendac logs"
 	Admin        string          // address of the admin API: host:port or unix:PATH; empty for none. Beyond loopback it needs TLS
-	TLS          *remoting.TLS   // certificates for the links between members; nil: no TLS, and the network must be trusted
+	TLS          *TLS            // certificates for the links between members; nil: no TLS, and the network must be trusted
 	DataDir      string          // directory for the member's state, created if necessary; default: StateDir
 	// InMemory keeps nothing on disk. If a majority of the members ends at once, the dictionary and the epochs are lost, with every
 	// acknowledged write. So Stop first waits until the other members have all state.
@@ -99,7 +98,7 @@ type Config struct {
 	// refuses to stop the member, because the next request would start it again.
 	AdminListeners []net.Listener
 	// AdminTLS has the certificates for admin addresses beyond loopback: see admin.Secured. Default: TLS.
-	AdminTLS *remoting.TLS
+	AdminTLS *TLS
 	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/operate/observability.md.
 	Telemetry telemetry.Config
 	// Unguarded starts no guard beside this member. With a guard, which is another process of this very program, a safe group fails over in

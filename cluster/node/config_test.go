@@ -13,12 +13,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/member/static"
-	"github.com/gendac/gendac/cluster/porttest"
-	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/node"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/internal/wishes"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 

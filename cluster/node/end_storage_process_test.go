@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 type slowlyClosing struct {

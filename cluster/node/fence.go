@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

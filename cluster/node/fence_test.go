@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // TestAFenceCommandIsKilledWithItsChildren: the child holds a pipe open that is closed when it is gone.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
 
 // forwardKind is a question of a caller of the admin API of another member.

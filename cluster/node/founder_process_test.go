@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/gdict"

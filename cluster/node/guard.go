@@ -10,10 +10,10 @@ import (
 
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // startGuard starts the guard of this process before anything else that it starts, and returns the seal for the hellos. Without a guard the

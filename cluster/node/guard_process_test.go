@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
 
 // longLease is so long that what has waited for it shows, however busy the machine is.

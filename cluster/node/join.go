@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // An act is one datagram of an application: at that moment it was active, and its lease was to end at Until. Both are

@@ -1,10 +1,10 @@
 package node
 
 import (
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
-	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // lenientSpecifications returns Config.Spec with each lenient timing, or nil if a new cluster is to get Config.Spec as it is.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/guard"
-	"github.com/gendac/gendac/cluster/internal/laststop"
-	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // links is the assembly.Transport over sockets.

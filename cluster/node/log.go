@@ -3,7 +3,7 @@ package node
 import (
 	"log/slog"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/cluster/model"
 )
 

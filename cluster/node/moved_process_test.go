@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/keyring"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/member/memory"
 	"github.com/gendac/gendac/cluster/node"
 )

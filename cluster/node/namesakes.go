@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // namesakeFor is for how long after its last hello a second process under a member's name is an alarm. It greets every few seconds.

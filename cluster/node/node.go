@@ -10,19 +10,19 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/agent"
 	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
-	"github.com/gendac/gendac/cluster/internal/fitness"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/remoting"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
@@ -63,8 +63,7 @@ type Node struct {
 //
 // It returns once the member can be reached by the others, not once
 // the cluster has a leader. Every error is one line that names what is wrong: *Error and *spec.Error for the Config,
-// *remoting.AddressError and *admin.AddressError for addresses, and the errors of discovery. Without a Spec it first does what WithSpec
-// does, and fails as that does.
+// the errors of listening and of discovery. Without a Spec it first does what WithSpec does, and fails as that does.
 func Start(cfg Config) (*Node, error) {
 	cfg, err := cfg.WithSpec(context.Background())
 	if err != nil {

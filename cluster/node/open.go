@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/internal/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

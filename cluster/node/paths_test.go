@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
 	_ "github.com/gendac/gendac/bench/seeded"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 func TestNamesOnDiskFitAndDiffer(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 func TestTheAdminAPIGuardsTheKeysOfTheCluster(t *testing.T) {

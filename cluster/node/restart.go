@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // restartCheckWithin leaves a checkup the time to be answered.

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gendac/gendac/cluster/internal/archive"
 	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
 	"github.com/gendac/gendac/cluster/node/internal/restore"
 	"github.com/gendac/gendac/cluster/spec"
 )

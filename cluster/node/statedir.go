@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 // ErrNoStateDir means that no data directory was given, and that the environment has no default for it.

@@ -71,7 +71,7 @@ func TestARestoreAboveTheUsualDirectoryIsFoundOrRefused(t *testing.T) {
 		t.Setenv("STATE_DIRECTORY", root)
 		given, usual := filepath.Join(root, above), filepath.Join(root, "shop", "a1")
 		restore := func(dir string) error {
-			_, err := Restore(t.Context(), RestoreConfig{From: "../internal/archive/testdata/format-1.backup", Name: "a1", DataDir: dir, EpochsAbove: 1})
+			_, err := Restore(t.Context(), RestoreConfig{From: "../internal/storage/archive/testdata/format-1.backup", Name: "a1", DataDir: dir, EpochsAbove: 1})
 			return err
 		}
 		if err := restore(given); err != nil {

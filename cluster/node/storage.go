@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/join"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 // directory is the assembly.Storage of a member with a data directory.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 // groupDir returns the directory of a group. Release 6af77ee named it differently if the group's name has capitals, ends in ".lock" or is

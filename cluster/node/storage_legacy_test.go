@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 func TestAGroupKeepsTheDirectoryOfTheFirstRelease(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
 
 // surveyKind is the question which bootstrap a process belongs to.

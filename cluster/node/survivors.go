@@ -11,7 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
 	"github.com/gendac/gendac/cluster/model"
 )
 

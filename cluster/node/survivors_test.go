@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
 )
 
 func TestAGuardsReportOfASurvivorLastsUntilItIsWithdrawnOrExpires(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/remoting"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 )
 
 // An existing is a program that has been there before gendac: an actor system with a remote, and an actor that answers.

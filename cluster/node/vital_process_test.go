@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

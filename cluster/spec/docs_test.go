@@ -193,7 +193,7 @@ func parseWith(t *testing.T, page string, at []string, fields string) error {
 
 func testExists(t *testing.T, name string) bool {
 	t.Helper()
-	for _, dir := range []string{".", "../planner", "../agent", "../node", "../internal/assembly", "../leader", "../gendactest", "../gendactest/internal/platform", "../internal/pacing", "../cmd/gendac", "../../actors/appctrl", "../../actors/health", "../../actors/osproc"} {
+	for _, dir := range []string{".", "../internal/control/planner", "../internal/control/agent", "../node", "../internal/assembly", "../internal/control/leader", "../gendactest", "../gendactest/internal/platform", "../internal/control/pacing", "../cmd/gendac", "../../actors/appctrl", "../../actors/plumbing/health", "../../actors/osproc"} {
 		for _, transcripts := range []string{"testdata", "testdata/leader", "testdata/agent"} {
 			if _, err := os.Stat(filepath.Join(dir, transcripts, name+".txt")); err == nil {
 				return true

@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/gendac/gendac/actors/osproc/clients"
+import "github.com/gendac/gendac/actors/plumbing/clients"
 
 // survivor warns of a service that may outlive its command, if nothing would end it or notice that.
 func (l *linter) survivor(name string) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"

@@ -2,9 +2,9 @@ package telemetry
 
 import (
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (

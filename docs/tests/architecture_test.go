@@ -71,7 +71,7 @@ func checkOurs(packages []goPackage, rules []rule) (problems []string) {
 			}
 		}
 		for _, path := range slices.Concat(p.Imports, p.TestImports, p.XTestImports) {
-			forTests := slices.Contains([]string{"bench/long", "bench/seeded", "bench/rig", "bench/rig/noderig"}, path)
+			forTests := matches([]string{"bench/long", "bench/seeded", "bench/rig/..."}, path)
 			if inModule(path) && floor(path) > floor(p.ImportPath) && !p.onlyInExample(path) && !forTests {
 				problems = append(problems, fmt.Sprintf("%s imports %s: imports point down only", p.ImportPath, path))
 			}

@@ -11,26 +11,21 @@ import (
 	"testing"
 )
 
-const (
-	partOfMember   = "a part of a member, which package node puts together"
-	sharedByLayers = "not for users, and shared by several layers"
-)
+const partOfMember = "a part of a member, which package node puts together"
 
-// withoutExample are the importable packages that need no example, by reason. A new package belongs into internal/, or has an example.
+// withoutExample are the users' packages that need no example, by reason. A new package belongs into internal/, or has an example.
 var withoutExample = map[string][]string{
-	partOfMember: {
-		"behaviours/genleader/disk", "actors/appctrl", "actors/health", "actors/tail", "cluster/actortree", "cluster/admin/adminv1",
-		"cluster/agent", "cluster/descriptors", "cluster/events", "cluster/guard", "cluster/join", "cluster/keyring", "cluster/leader",
-		"cluster/member", "cluster/page", "cluster/page/graph", "cluster/page/relay", "cluster/planner", "cluster/remoting",
-		"cluster/roles/agentcheck", "cluster/store", "cluster/telemetry",
-	},
+	partOfMember: {"actors/appctrl", "cluster/guard", "cluster/member", "cluster/telemetry"},
 	"it works only with a server, so its package comment has the calls": {"actors/entity/pgstore", "cluster/kubernetes", "cluster/systemd"},
 	"it has only a package comment":                                     {module},
-	sharedByLayers:                                                      {"actors/osproc/clients", "behaviours/clustertime", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"},
-	"a fixture or a conformance suite for tests": {
-		"behaviours/process/actorstest", "gdict/gdicttest", "actors/app/fence/fencetest", "cluster/banktest",
-		"cluster/keyring/keyringtest", "cluster/member/consul/consultest", "cluster/member/membertest", "cluster/netnstest", "cluster/porttest",
-	},
+	"a fixture for tests":                                               {"behaviours/process/actorstest", "gdict/gdicttest"},
+}
+
+// isPublic reports whether users may import the package.
+func (p goPackage) isPublic() bool {
+	path := "/" + p.ImportPath + "/"
+	isHidden := strings.Contains(path, "/internal/") || strings.Contains(path, "/plumbing/")
+	return p.Name != "main" && !isHidden && floor(p.ImportPath) <= floor("cluster")
 }
 
 // TestPackagesForUsersHaveAnExample: go test runs an example only if it states its output.
@@ -42,8 +37,7 @@ func TestPackagesForUsersHaveAnExample(t *testing.T) {
 		}
 	}
 	for _, p := range listPackages(t) {
-		importable := p.Name != "main" && !strings.Contains("/"+p.ImportPath, "/internal/") && floor(p.ImportPath) <= floor("cluster")
-		if importable && !exempt[p.ImportPath] && !hasCheckedExample(t, p) {
+		if p.isPublic() && !exempt[p.ImportPath] && !hasCheckedExample(t, p) {
 			t.Errorf("%s has no Example with an Output comment", p.ImportPath)
 		}
 		delete(exempt, p.ImportPath)

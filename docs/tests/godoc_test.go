@@ -14,10 +14,13 @@ import (
 // TestGoDocSaysWhichPackagesAreForUsers: a list of packages shows only the first sentence of each.
 func TestGoDocSaysWhichPackagesAreForUsers(t *testing.T) {
 	comments := map[string]string{}
+	notForUsers := slices.Clone(withoutExample[partOfMember])
 	for _, p := range listPackages(t) {
 		comments[p.ImportPath] = packageComment(t, p)
+		if strings.Contains(p.ImportPath, "/plumbing/") {
+			notForUsers = append(notForUsers, p.ImportPath)
+		}
 	}
-	notForUsers := slices.Concat(withoutExample[partOfMember], withoutExample[sharedByLayers])
 	for _, path := range notForUsers {
 		if first := new(doc.Package).Synopsis(comments[path]); !strings.Contains(first, "not for users") {
 			t.Errorf(`the first sentence of %s does not say "not for users": %s`, path, first)

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // tutorialStep matches a file, a console session, or a comment that stands for what the prose asks of the reader.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 	"github.com/gendac/gendac/gdict"
 )
 

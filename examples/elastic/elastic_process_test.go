@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/bench/rig/consultest"
 )
 
 var wholeStory = regexp.MustCompile(`^.* three servers start: no worker runs, and 3 vote

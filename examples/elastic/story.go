@@ -15,7 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const (

@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 var patience = rig.Patience{Within: time.Minute, Every: 100 * time.Millisecond}

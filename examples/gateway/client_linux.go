@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 const (

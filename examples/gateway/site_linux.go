@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 //go:embed cluster.yaml haproxy.cfg

@@ -16,7 +16,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/program"
 )

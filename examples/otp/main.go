@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const cluster = `

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 func TestBillingRunsWhereAndForTheReasonThatIsExpected(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const logLines = 8 // of each member in the message of a failure

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gendac/gendac/examples/pair/observer"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/observer"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const answerWithin = 5 * time.Second

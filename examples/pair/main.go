@@ -26,7 +26,7 @@ import (
 	"runtime"
 	"syscall"
 
-	"github.com/gendac/gendac/examples/pair/observer"
+	"github.com/gendac/gendac/examples/internal/observer"
 )
 
 const (

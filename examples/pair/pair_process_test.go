@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/bench/rig/consultest"
 )
 
 const oneRun = 3 * time.Minute // more than any run here takes on a slow machine

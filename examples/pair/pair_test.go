@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/examples/pair/observer"
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/observer"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 func TestBadFlagsAreOneLineAndStatus2(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/gendac/gendac/examples/pair/observer"
+	"github.com/gendac/gendac/examples/internal/observer"
 )
 
 // An Event is one thing that was done to the pair and what the judge saw of it. Times are in milliseconds.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/examples/pair/observer"
+	"github.com/gendac/gendac/examples/internal/observer"
 )
 
 const (

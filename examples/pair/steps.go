@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/examples/pair/observer"
+	"github.com/gendac/gendac/examples/internal/observer"
 )
 
 // epochsOf2020 is below the epochs of any cluster that begins now: they count from its bootstrap, in milliseconds since 1970.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/examples/pair/observer"
+	"github.com/gendac/gendac/examples/internal/observer"
 )
 
 // A telSwitch counts as long as it is active and tells the judge every millisecond. Its state is the counter.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/gendac/gendac/cluster/page/relay"
+	"github.com/gendac/gendac/cluster/plumbing/relay"
 )
 
 // show keeps the pair running with its web page until ctx ends. The witness serves the page, because nobody kills it. The lines of the

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 func TestOnlyThePairsOfTheLostMemberMayMove(t *testing.T) {

@@ -5,7 +5,7 @@ package main
 import (
 	"testing"
 
-	"github.com/gendac/gendac/examples/stage/stagetest"
+	"github.com/gendac/gendac/examples/internal/stage/stagetest"
 )
 
 func TestTheOthersShareWhatWasLost(t *testing.T) {

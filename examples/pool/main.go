@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/examples/stage"
+	"github.com/gendac/gendac/examples/internal/stage"
 )
 
 const cluster = `

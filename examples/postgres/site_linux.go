@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // patience bounds every wait.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app/fence"
-	"github.com/gendac/gendac/actors/app/fence/fencetest"
+	"github.com/gendac/gendac/bench/rig/fencetest"
 )
 
 func TestMemory(t *testing.T) {

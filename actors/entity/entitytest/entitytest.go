@@ -20,9 +20,9 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
-	"github.com/gendac/gendac/behaviours/shape"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
 )
 
 // A Kit runs some kinds of entities. Call its methods in the goroutine of the test.

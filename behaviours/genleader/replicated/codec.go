@@ -14,8 +14,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/behaviours/shape"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // encode refuses a value that JSON would change.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 )
 
 // CheckTypes compares the types of state and request with a record of former releases, which may be empty, and returns the record with

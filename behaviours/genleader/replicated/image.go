@@ -9,7 +9,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
-	"github.com/gendac/gendac/behaviours/shape/statecodec"
+	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
 // An image is the encoded state on one line. A second line has the JSON of its appendix, unless that is empty. Both are stored formats.

@@ -34,7 +34,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A State is this member's handle of a replicated S, which requests of type Req change. Its methods are for any goroutine.

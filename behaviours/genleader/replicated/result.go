@@ -12,7 +12,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/farerror"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 

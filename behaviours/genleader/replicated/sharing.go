@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 )
 
 // sharing has each place of a state whose pointer, map or slice is also in an earlier place, with that place. Decoding makes copies of them,

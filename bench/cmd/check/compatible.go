@@ -92,7 +92,7 @@ func loadOffer(dir string) (*offer, error) {
 }
 
 // unpromised are the packages that are public only because several layers import them. Any release may change them.
-var unpromised = []string{"actors/osproc/clients", "behaviours/clustertime", "behaviours/outcome", "behaviours/sched", "behaviours/shape", "behaviours/shape/statecodec", "gdict/entitydata"}
+var unpromised = []string{"actors/plumbing/clients", "behaviours/plumbing/clustertime", "behaviours/plumbing/outcome", "behaviours/plumbing/sched", "behaviours/plumbing/shape", "behaviours/plumbing/shape/statecodec", "gdict/plumbing/entitydata"}
 
 func importable(pkg *packages.Package) bool {
 	if slices.Contains(unpromised, dirOf(pkg)) {

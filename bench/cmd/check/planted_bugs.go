@@ -15,26 +15,26 @@ var (
 	randomCrashes = finder{dir: "behaviours/genleader", test: "TestRandomCrashes", flags: "-seed SEED", seeds: 20}
 	lostAnswers   = finder{dir: "behaviours/genleader/replicated", test: "TestAnAnswerThatIsLostOnItsWayIsTakenBack", seeds: 1}
 	callOrder     = finder{dir: "behaviours/genleader/internal/requests", test: "TestCallsAreRepeatedInOrderOnlyAfterTheNextOpening", seeds: 1}
-	diskModel     = finder{dir: "behaviours/genleader/disk", test: "TestStoreAgainstModel", flags: propertyFlags + " -rapid.checks 10", seeds: 10}
+	diskModel     = finder{dir: "cluster/internal/storage/disk", test: "TestStoreAgainstModel", flags: propertyFlags + " -rapid.checks 10", seeds: 10}
 	turnModel     = finder{dir: "actors/entity/internal/turn", test: "TestTheInvariantsHoldForAnyActor", seeds: 1} // it draws its own cases
 )
 
 var plantedBugs = []plantedBug{
 	{
 		name: "leases: a successor starts 500 ms early", by: defaultSite,
-		file:  "cluster/leader/core_events.go",
+		file:  "cluster/internal/control/leader/core_events.go",
 		right: "SafeAt: s.SafeAt,",
 		wrong: "SafeAt: s.SafeAt.Add(-500 * time.Millisecond),",
 	},
 	{
 		name: "leases: a failover that waits for a lease is 7 s late", by: defaultSite, percent: 50,
-		file:  "cluster/leader/core_events.go",
+		file:  "cluster/internal/control/leader/core_events.go",
 		right: "SafeAt: s.SafeAt,",
 		wrong: "SafeAt: s.SafeAt.Add(7 * time.Second),",
 	},
 	{
 		name: "leases: no failover until the member returns", by: defaultSite, percent: 50,
-		file:  "cluster/planner/internal/vacancy/holder.go",
+		file:  "cluster/internal/control/planner/internal/vacancy/holder.go",
 		right: "case h.leaseOver(now):",
 		wrong: "case h.leaseOver(now) && h.Latest != (model.Member{}):",
 	},
@@ -70,31 +70,31 @@ var plantedBugs = []plantedBug{
 	},
 	{
 		name: "storage: a start forgets the latest vote", by: diskModel,
-		file:  "behaviours/genleader/disk/open.go",
+		file:  "cluster/internal/storage/disk/open.go",
 		right: "r.stored.State = rec.state",
 		wrong: "r.stored.State = cmp.Or(r.stored.State, rec.state)",
 	},
 	{
 		name: "planner: a successor does not wait for the stop", by: defaultSite,
-		file:  "cluster/planner/internal/vacancy/holder.go",
+		file:  "cluster/internal/control/planner/internal/vacancy/holder.go",
 		right: "return Verdict{Code: Stopping}",
 		wrong: "return Verdict{Code: Stopped}",
 	},
 	{
 		name: "planner: a safe unit fails over like a fast one", by: defaultSite,
-		file:  "cluster/planner/internal/vacancy/holder.go",
+		file:  "cluster/internal/control/planner/internal/vacancy/holder.go",
 		right: "h.State == model.Dead && h.Fast",
 		wrong: "h.State == model.Dead",
 	},
 	{
 		name: "planner: an epoch is used again", by: defaultSite,
-		file:  "cluster/planner/epochs.go",
+		file:  "cluster/internal/control/planner/epochs.go",
 		right: "return floor + 1",
 		wrong: "return max(floor, t.epochsAbove+1)",
 	},
 	{
 		name: "planner: failover_delay holds for the first loss only", by: secondLoss,
-		file:  "cluster/planner/succeed.go",
+		file:  "cluster/internal/control/planner/succeed.go",
 		right: "failure.Count > 1 && unstarted",
 		wrong: "failure.Count > 1",
 	},

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // newestProtoActor is the newest supported version. go.mod has the oldest.
@@ -18,7 +18,7 @@ const newestProtoActor = "github.com/asynkron/protoactor-go@v0.0.0-2026011809402
 // nearProtoActor are the packages that depend on details of Proto.Actor: mailboxes, futures, names and dead letters.
 var nearProtoActor = []string{
 	"./behaviours/process", "./behaviours/genserver", "./behaviours/genstatem", "./behaviours/supervisor",
-	"./actors/active", "./actors/app", "./actors/appctrl", "./actors/app/fence/actorfence", "./actors/entity", "./cluster/actortree", "./cluster/remoting",
+	"./actors/active", "./actors/app", "./actors/appctrl", "./actors/app/fence/actorfence", "./actors/entity", "./cluster/internal/operate/actortree", "./cluster/internal/links/remoting",
 }
 
 // protoActor builds and tests with newestProtoActor, and runs members of both versions in one cluster.

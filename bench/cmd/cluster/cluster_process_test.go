@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // TestSmallRunsMeasureTheirFaults builds the command and does a fault to one member of three. What it costs is not checked.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/bench/rig/consultest"
 )
 
 // consul holds a lock for each unit: a key that a session has acquired. It is one server that keeps all in memory, so no write

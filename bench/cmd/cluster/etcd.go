@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // etcd holds a lock for each unit as the concurrency package of its client does: one lease for each process, one key for each

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/plumbing/leaderbench"
 )
 
 func TestWrongFlagsAreNamed(t *testing.T) {
@@ -168,7 +169,7 @@ func TestReportsNameWhatWasMeasured(t *testing.T) {
 		{System: gendacName, Units: 10, Members: 3, FirstStart: 700, Causes: []moved{{Cause: causeKill, Times: 1, Units: 3, All: 50}}},
 		{System: "OTP 25", Units: 10, Members: 3, Causes: []moved{{Cause: causeKill, Times: 1, Units: 3, All: 100}}},
 	}
-	r := report{Title: "A killed member", Machine: machine{Cores: 2}, Results: results, Virtual: []projection{{Members: 1000, PlanAll: 123}}}
+	r := report{Title: "A killed member", Machine: machine{Cores: 2}, Results: results, Virtual: []projection{{Members: 1000, PlanTimes: leaderbench.PlanTimes{PlanAll: 123}}}}
 	var text bytes.Buffer
 	if err := r.print(&text); err != nil {
 		t.Fatal(err)

@@ -1,6 +1,6 @@
 package main
 
-import "github.com/gendac/gendac/cluster/netnstest"
+import "github.com/gendac/gendac/bench/rig/netnstest"
 
 func newWires(members []string) (wires, error) {
 	n, err := netnstest.New(members...)

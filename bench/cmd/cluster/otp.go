@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 //go:embed otp_units.erl

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // A system is what keeps units running: gendac, or a peer that it is compared with. Its members are processes that write

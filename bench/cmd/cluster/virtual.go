@@ -4,228 +4,109 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"io"
 	"slices"
-	"sync"
+	"syscall"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/process/actorstest"
-	"github.com/gendac/gendac/cluster/leader"
-	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
-	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/cluster/plumbing/leaderbench"
 )
 
-// A herd is a cluster of which only the leader is real: its planner, its store and its dictionary. The members are a table. They
-// do at once what they are told, and each says so in writes of its own. So this machine does not bound their number.
-type herd struct {
-	units   *spec.Units
-	system  *actor.ActorSystem
-	group   *genleader.Group // of one
-	dict    *gdict.Dict
-	records *store.Cache
-	feed    *store.Feed
-	rings   chan struct{} // the feed has something; closed in the end
-	leader  *actor.PID
-	over    sync.WaitGroup
+// losses is how many members a herd loses at most, one after the other.
+const losses = 10
 
-	mu       sync.Mutex
-	members  []genleader.MemberStatus
-	acting   map[model.Unit]model.Member
-	homeless int       // units without an active on a member that is there
-	whole    time.Time // when the last of them had one again
-	total    traffic
+// A projection is what the leader of so many members has to do. Times are in milliseconds, and those of the processor are of all
+// cores together.
+type projection struct {
+	Members int `json:"members"`
+	Units   int `json:"units"`
+
+	leaderbench.PlanTimes
+
+	FirstStart float64 `json:"first_start_ms"`   // until every unit has been given to a member
+	Moved      int     `json:"moved"`            // units of a lost member
+	Elsewhere  float64 `json:"elsewhere_ms"`     // from the loss until all of them were given to others; the median
+	Longest    float64 `json:"elsewhere_max_ms"` // of so many losses
+	CPU        float64 `json:"cpu_ms"`           // of one loss, with its standbys and what the members write
+	Records    float64 `json:"records"`          // written for each unit that moved
+	Bytes      float64 `json:"bytes"`            // the same
+	Heap       float64 `json:"heap"`             // bytes
 }
 
-// traffic is what was written, by the leader and by the members.
-type traffic struct{ orders, records, bytes int }
-
-// newHerd starts the leader's dictionary, and lets it lead.
-func newHerd(ctx context.Context, s *spec.Spec) (*herd, error) {
-	h := &herd{
-		units: s.Units(), system: actorstest.System(), dict: gdict.New(store.Room(1 << 20)...), rings: make(chan struct{}, 1),
-		acting: map[model.Unit]model.Member{},
+// project measures one size.
+func project(ctx context.Context, s size, progress io.Writer) (projection, error) {
+	names, addrs := memberNames(s.members), map[string]string{}
+	for i, name := range names {
+		addrs[name] = fmt.Sprintf("127.0.0.1:%d", 1000+i) // nobody listens there
 	}
-	h.homeless = len(h.units.All)
-	for _, name := range s.Candidates() {
-		h.members = append(h.members, genleader.MemberStatus{Member: genleader.Member{Name: name, Incarnation: 1}, State: genleader.Up})
-	}
-	self := h.members[0].Member
-	own, err := store.NewSpecification(s)
+	what, err := specOf(addrs, names, s.units, s.mix, s.failover)
 	if err != nil {
-		return nil, err
+		return projection{}, err
 	}
-	h.group, err = genleader.New(h.system, genleader.Config{
-		Self: self, Candidates: []string{self.Name}, Behaviour: h.dict.Behaviour(),
-		Send: func(string, []byte) error { return errors.New("there is nobody else") },
-	})
+	p := projection{Members: s.members, Units: s.units, PlanTimes: leaderbench.TimePlans(what)}
+	began := time.Now()
+	h, err := leaderbench.NewHerd(ctx, what)
 	if err != nil {
-		return nil, err
+		return p, err
 	}
-	h.dict.Attach(h.group)
-	h.system.Root.Spawn(h.group.Props())
-	for h.group.View().Phase != genleader.Leading {
-		if err := wait(ctx, time.Millisecond); err != nil {
-			return nil, err
+	defer h.Close()
+	if err := h.Settle(ctx, s.patience); err != nil {
+		return p, err
+	}
+	_, whole := h.Sum()
+	p.FirstStart = milliseconds(int64(whole.Sub(began)))
+	fmt.Fprintf(progress, "%d virtual members, %d units: all given out after %.0f ms\n", s.members, s.units, p.FirstStart)
+	if err := p.lose(ctx, h, s.patience); err != nil {
+		return p, err
+	}
+	p.Heap = float64(heapNow())
+	return p, nil
+}
+
+// lose takes members away, one after the other, and gives each back before the next.
+func (p *projection) lose(ctx context.Context, h *leaderbench.Herd, patience time.Duration) error {
+	var times []int64
+	used, moved, wrote := time.Duration(0), 0, leaderbench.Traffic{}
+	for range losses {
+		at, member := h.Busiest()
+		before, _ := h.Sum()
+		began, cpu := time.Now(), ownCPU()
+		hit := h.Change(at, genleader.MemberStatus{Member: member, State: genleader.Dead})
+		if hit == 0 {
+			break // of three members the leader is active for everything after a while
+		}
+		moved += hit
+		if err := h.Settle(ctx, patience); err != nil {
+			return err
+		}
+		used += ownCPU() - cpu
+		after, whole := h.Sum()
+		times = append(times, int64(whole.Sub(began)))
+		wrote.Records += after.Records - before.Records
+		wrote.Bytes += after.Bytes - before.Bytes
+		member.Incarnation++
+		h.Change(at, genleader.MemberStatus{Member: member, State: genleader.Up})
+		if err := h.Settle(ctx, patience); err != nil {
+			return err
 		}
 	}
-	log, started := slog.New(slog.DiscardHandler), make(chan *actor.PID, 1)
-	h.records = store.Open(h.dict, log)
-	h.feed = h.records.Feed(store.OnlyOrders, func() { h.rings <- struct{}{} }) // it rings once for all that waits
-	h.over.Go(h.obey)
-	h.system.Root.Spawn(leader.Config{
-		Own: own, Dict: h.dict, Records: h.records, View: h.view, Logger: log,
-		Started: func(self *actor.PID) { started <- self },
-	}.Props())
-	h.leader = <-started
-	return h, nil
-}
-
-// view is the group's, with the members of the table.
-func (h *herd) view() genleader.View {
-	v := h.group.View()
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	v.Members = slices.Clone(h.members)
-	return v
-}
-
-// obey is all members: each runs what it is told to, and says so.
-func (h *herd) obey() {
-	for range h.rings {
-		said := map[model.Member][]store.Record{}
-		for _, o := range h.feed.Take().Orders {
-			say := func(member model.Member, role app.Role) {
-				instance := model.Instance{Unit: o.Unit, App: o.Unit.Group} // see specOf
-				said[member] = append(said[member], store.ReportRecord(&model.Report{
-					Member: member, Instance: instance, Phase: model.Running, Role: role, Epoch: o.Epoch,
-				}))
-			}
-			if o.Active != nil {
-				say(o.Active.Member, app.Active)
-			}
-			for _, member := range o.Standby {
-				say(member, app.Standby)
-			}
-			h.note(o)
-		}
-		var all sync.WaitGroup
-		for _, records := range said {
-			all.Go(func() { h.write(records) })
-		}
-		all.Wait()
+	if len(times) == 0 {
+		return errors.New("only the leader was active for any unit")
 	}
+	slices.Sort(times)
+	p.Moved, p.CPU = moved/len(times), milliseconds(int64(used)/int64(len(times)))
+	p.Elsewhere, p.Longest = milliseconds(quantile(times, 50)), milliseconds(quantile(times, 100))
+	p.Records = float64(wrote.Records) / float64(max(moved, 1))
+	p.Bytes = float64(wrote.Bytes) / float64(max(moved, 1))
+	return nil
 }
 
-// write stores what one member says, as much at once as an agent does.
-func (h *herd) write(records []store.Record) {
-	for some := range slices.Chunk(records, store.MaxRecords) {
-		store.Write(context.Background(), h.dict, some) // nothing else writes these keys
-		h.mu.Lock()
-		for _, r := range some {
-			h.total.records++
-			h.total.bytes += r.Size()
-		}
-		h.mu.Unlock()
+// ownCPU is the processor time that this process has had.
+func ownCPU() time.Duration {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		return 0
 	}
-}
-
-// note keeps who is active by the latest orders.
-func (h *herd) note(o store.Order) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.total.orders++
-	h.total.records++
-	h.total.bytes += store.OrderRecord(o.Order, o).Size()
-	if o.Active == nil {
-		return
-	}
-	before, was := h.acting[o.Unit]
-	h.acting[o.Unit] = o.Active.Member
-	if (!was || !h.isThere(before)) && h.isThere(o.Active.Member) {
-		if h.homeless--; h.homeless == 0 {
-			h.whole = time.Now()
-		}
-	}
-}
-
-func (h *herd) isThere(member model.Member) bool {
-	return slices.Contains(h.members, genleader.MemberStatus{Member: genleader.Member(member), State: genleader.Up})
-}
-
-// settle returns when every unit is active and no order has come for a while.
-func (h *herd) settle(ctx context.Context, patience time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	const quiet = 500 * time.Millisecond
-	for before := -1; ; {
-		h.mu.Lock()
-		orders, homeless := h.total.orders, h.homeless
-		h.mu.Unlock()
-		if homeless == 0 && orders == before {
-			return nil
-		}
-		before = orders
-		if err := wait(ctx, quiet); err != nil {
-			return fmt.Errorf("%d units are not active: %w", homeless, err)
-		}
-	}
-}
-
-// busiest returns the member that is active for most units, of those that do not lead.
-func (h *herd) busiest() (at int, member genleader.Member) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	held := map[model.Member]int{}
-	for _, member := range h.acting {
-		held[member]++
-	}
-	at = 1 // the first one leads
-	for i := range h.members {
-		if i > 0 && held[model.Member(h.members[i].Member)] > held[model.Member(h.members[at].Member)] {
-			at = i
-		}
-	}
-	return at, h.members[at].Member
-}
-
-// change gives a member another state, and returns how many units it was active for.
-func (h *herd) change(at int, to genleader.MemberStatus) int {
-	h.mu.Lock()
-	was := model.Member(h.members[at].Member)
-	h.members[at] = to
-	hit := 0
-	if to.State != genleader.Up {
-		for _, member := range h.acting {
-			if member == was {
-				hit++
-			}
-		}
-	}
-	if h.homeless += hit; hit == 0 {
-		h.whole = time.Now()
-	}
-	h.mu.Unlock()
-	h.system.Root.Send(h.leader, leader.Look{})
-	return hit
-}
-
-// sum returns what has been written so far, and when the last unit was given to a member.
-func (h *herd) sum() (traffic, time.Time) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.total, h.whole
-}
-
-func (h *herd) close() {
-	_ = h.system.Root.StopFuture(h.leader).Wait() // it writes no more
-	h.records.Close()
-	close(h.rings)
-	h.over.Wait()
-	h.system.Shutdown()
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/internal/piped"
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 var names = []string{"a1", "b1", "c1"}

@@ -11,8 +11,8 @@ import (
 	"github.com/asynkron/protoactor-go/remote"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/program"
 	"github.com/gendac/gendac/cluster/spec"
 )

@@ -22,8 +22,8 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/gdict"
 )
 

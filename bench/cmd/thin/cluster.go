@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/porttest"
 )
 
 const (

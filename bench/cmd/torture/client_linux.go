@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/bench/history"
-	"github.com/gendac/gendac/cluster/banktest"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/internal/history"
+	"github.com/gendac/gendac/bench/rig/banktest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // ownersGo is how long keys may outlive their owner, at the most: until its lease is certainly over, and a leader has

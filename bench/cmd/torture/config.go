@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/rig/banktest"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )

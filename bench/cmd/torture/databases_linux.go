@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 )
 
 // The databases of a run with -services. Each name is that of an application and of its group.

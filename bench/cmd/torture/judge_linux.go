@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 )
 
 const provedWithin = 2 * time.Minute // for each group of keys

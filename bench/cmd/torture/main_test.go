@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"

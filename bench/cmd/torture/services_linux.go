@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 )
 
 const actEvery = 20 * time.Millisecond

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
-	"github.com/gendac/gendac/bench/history"
-	"github.com/gendac/gendac/cluster/banktest"
+	"github.com/gendac/gendac/bench/internal/history"
+	"github.com/gendac/gendac/bench/rig/banktest"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/gendac/gendac/bench/history"
+	"github.com/gendac/gendac/bench/internal/history"
 	"github.com/gendac/gendac/gdict"
 )
 

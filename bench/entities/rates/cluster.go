@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/internal/piped"
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 // A cluster is the members of one version.

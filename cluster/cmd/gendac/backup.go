@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/archive"
 	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
 )
 
 func backupCommand() *cobra.Command {

@@ -19,8 +19,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/redact"
 	"github.com/gendac/gendac/cluster/internal/plural"
-	"github.com/gendac/gendac/cluster/internal/redact"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // The cluster believes a fence command. The test plays the device behind it: one cuts the machine off, and one only takes its storage away.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
 // redefine replaces the applications and groups of the site's file.

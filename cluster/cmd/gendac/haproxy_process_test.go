@@ -20,7 +20,7 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 )
 
 // fetch returns the body of an answer with status 200, and else nothing.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/cluster/internal/plural"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/gendac/gendac/actors/tail"
+	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 )

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // A rack is a pair and its witness, each on a machine with its own processes, mounts, /run and network: agents kill processes by name.

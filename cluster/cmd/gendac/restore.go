@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/internal/archive"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
 	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/cluster/node"
 )
 

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 // keptBackup is a file of format 1, which every later release has to restore. Its folder says how it was made.
-const keptBackup = "../../internal/archive/testdata/format-1.backup"
+const keptBackup = "../../internal/storage/archive/testdata/format-1.backup"
 
 // anyClock lets a test restore the kept backup on a machine whose clock is behind it.
 const anyClock = "--epochs-above=1"

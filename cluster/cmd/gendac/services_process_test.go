@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 )
 
 // A directory is a site whose members show their roles in a real Consul. The port of a service tells its member.

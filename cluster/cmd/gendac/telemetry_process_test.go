@@ -23,7 +23,7 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/page/relay"
+	"github.com/gendac/gendac/cluster/plumbing/relay"
 )
 
 func uiCommand() *cobra.Command {

@@ -20,7 +20,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/laststop"
 )
 
 // A mounted is a pair whose active has a file in dir. Its on_stop fails until the file "free" exists.

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/netnstest"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 )
 
 // A client is another machine at the same switch. It connects to the addresses again and again, and asks who has the first one.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/bench/rig/noderig"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/netnstest"
 )
 
 // A segment is a cluster whose members are machines at one switch. They run as nobody, and only their guards may change addresses.

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (

@@ -3,12 +3,12 @@ package assembly
 import (
 	"slices"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/alarmshare"
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // An AlarmCarrier is a Transport that takes alarms to other members.

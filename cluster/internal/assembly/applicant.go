@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
-	"github.com/gendac/gendac/cluster/internal/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // ErrNotAdmitted is node.ErrNotAdmitted.

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/feature"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
-	"github.com/gendac/gendac/cluster/internal/feature"
-	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // checkMaintenance refuses a change that takes something from a unit whose services may outlive their members. A member finds a detached

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestAnApplyTakesNothingFromAUnitInMaintenance(t *testing.T) {

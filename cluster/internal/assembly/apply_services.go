@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // checkRecords refuses a change that may give the data of a service to an instance of another name. The cluster keeps its record of the

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestARemovedMemberIsAwaitedWhileItsVoteMayBeNeeded(t *testing.T) {

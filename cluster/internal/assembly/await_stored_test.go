@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 func TestAnApplyWaitsBrieflyForTheFirstVersion(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gendac/gendac/behaviours/clustertime"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -9,14 +9,14 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/agent"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/cluster/placement"
-	"github.com/gendac/gendac/cluster/planner"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // A Config describes a member. The host has validated it and filled in the defaults.

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestAMemberOfAnOpenTypeMayBeStartingBeforeItIsAdmitted(t *testing.T) {

@@ -3,9 +3,9 @@ package assembly
 import (
 	"slices"
 
-	"github.com/gendac/gendac/cluster/internal/feature"
+	"github.com/gendac/gendac/cluster/internal/control/feature"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 // featuresOf returns what all members must know for a wish. A failed stop holds a unit during an upgrade too, so it has to be confirmable then.

@@ -3,8 +3,8 @@ package assembly
 import (
 	"testing"
 
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 func TestAFailedStopCanBeConfirmedDuringAnUpgrade(t *testing.T) {

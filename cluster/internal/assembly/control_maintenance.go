@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // leaveMaintenanceWithin limits the wait for a member that is down or slow. It is shorter than the timeouts of the command line.

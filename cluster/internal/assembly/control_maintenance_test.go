@@ -3,8 +3,8 @@ package assembly
 import (
 	"testing"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestUnmaintainWaitsOnlyForWhatItEnds(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

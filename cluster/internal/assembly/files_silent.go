@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // silences are rollout.Silences for any goroutine.

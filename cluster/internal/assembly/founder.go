@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
 	"github.com/gendac/gendac/cluster/member"
 )

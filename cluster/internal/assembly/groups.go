@@ -7,8 +7,8 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/gdict"
 )
 

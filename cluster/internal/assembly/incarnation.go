@@ -11,10 +11,10 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/agent"
-	"github.com/gendac/gendac/cluster/internal/crashloop"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/crashloop"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 // farAhead is from how far ahead of the clock a number is not counted on from, if nobody has taken it up.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 func TestTheNextNumberIsHigherWhateverTheClockSays(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/model"
 )
 

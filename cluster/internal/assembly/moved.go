@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 // sightings are the latest addresses of admitted members with a replica, as heard without a leader: see admission.Sighting.

@@ -3,7 +3,7 @@ package assembly
 import (
 	"github.com/gendac/gendac/actors/global"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 // Names implements node.Node.Names.

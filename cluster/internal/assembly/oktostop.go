@@ -8,8 +8,8 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/internal/fitness"
 	"github.com/gendac/gendac/cluster/model"
 )
 

@@ -1,6 +1,6 @@
 package assembly
 
-import "github.com/gendac/gendac/cluster/store"
+import "github.com/gendac/gendac/cluster/internal/control/store"
 
 // firstVersion returns the specification that the member gives a new cluster.
 func firstVersion(cfg *Config) *store.Specification {

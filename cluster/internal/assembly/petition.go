@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // Each petition takes a new connection. If many processes that start together asked many others, that load would end the leases of those that

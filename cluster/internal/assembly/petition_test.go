@@ -3,7 +3,7 @@ package assembly
 import (
 	"testing"
 
-	"github.com/gendac/gendac/cluster/internal/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 )
 
 func TestWhoseWordEndsARoundOfPetitions(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

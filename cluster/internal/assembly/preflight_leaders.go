@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/gendac/gendac/behaviours/shape"
-	"github.com/gendac/gendac/cluster/internal/fitness"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 )
 
 // A typedLeader is a replicated.Kind.

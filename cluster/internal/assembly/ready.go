@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // readyTimeout bounds one look at whether a member is ready.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )

@@ -12,10 +12,10 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/admission"
-	"github.com/gendac/gendac/cluster/internal/usergroups"
+	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // ErrRemoved is node.ErrRemoved.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/plural"
-	"github.com/gendac/gendac/cluster/leader"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 const (

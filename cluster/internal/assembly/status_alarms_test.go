@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/planner"
 )
 
 func TestAnAlarmSaysWhatToDo(t *testing.T) {

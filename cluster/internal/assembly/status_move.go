@@ -1,8 +1,8 @@
 package assembly
 
 import (
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // FirstOrder returns the order of the only copy of a group, or of its first: that unit carries out a move. A thin member must Observe first.

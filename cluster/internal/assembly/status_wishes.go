@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // originOf says how a young cluster began. A restore leaves a wish behind, and a new cluster numbers its wishes from 1.

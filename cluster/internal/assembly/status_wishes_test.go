@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 func TestTheStatusSaysHowTheClusterBeganAndThatItIsPaused(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/clustertime"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/leader"
+	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // survivalWork bounds the forecasts of one survey of losses, as the sum of their units and members: each plans the whole cluster.

@@ -3,8 +3,8 @@ package assembly
 import (
 	"sync/atomic"
 
-	"github.com/gendac/gendac/cluster/internal/demand"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/demand"
 )
 
 // thinPeers are the other thin members. A thin member links with them on demand, and with everybody else at all times.

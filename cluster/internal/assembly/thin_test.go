@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // A need is some records that a thin member has only after one of some calls.

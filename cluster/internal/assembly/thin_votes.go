@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/internal/fitness"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 // A type may be made thin while its members still have all votes. Until other members vote:

@@ -8,11 +8,11 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/agent"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/internal/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // trialMoveFor is how long the move of a trial may wait to begin.

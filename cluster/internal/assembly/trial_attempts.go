@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/gdict"
 )
 

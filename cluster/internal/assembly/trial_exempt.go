@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 const (

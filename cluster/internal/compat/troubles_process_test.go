@@ -12,7 +12,7 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 const troubledFile = `

@@ -27,9 +27,9 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/grain"
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/consultest"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )

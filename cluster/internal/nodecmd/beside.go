@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/shape"
+	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/roles"

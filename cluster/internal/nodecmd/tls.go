@@ -5,7 +5,6 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/remoting"
 )
 
 // tlsFlags are the files of one certificate.
@@ -39,7 +38,7 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 }
 
 // files wants a certificate and a key, or nothing. The flags begin with prefix, and an error names all that are needed.
-func (f tlsFlags) files(prefix, all string) (*remoting.TLS, error) {
+func (f tlsFlags) files(prefix, all string) (*node.TLS, error) {
 	if f == (tlsFlags{}) {
 		return nil, nil
 	}
@@ -51,5 +50,5 @@ func (f tlsFlags) files(prefix, all string) (*remoting.TLS, error) {
 			return nil, usage("node: --%s-%s: %w", prefix, file.name, err)
 		}
 	}
-	return &remoting.TLS{CertFile: f.cert, KeyFile: f.key, CAFile: f.ca}, nil
+	return &node.TLS{CertFile: f.cert, KeyFile: f.key, CAFile: f.ca}, nil
 }

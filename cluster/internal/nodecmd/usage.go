@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/node"
-	"github.com/gendac/gendac/cluster/remoting"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -15,9 +15,9 @@ import (
 	"github.com/hashicorp/consul/api"
 	"pgregory.net/rapid"
 
+	"github.com/gendac/gendac/bench/rig/membertest"
 	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/membertest"
 )
 
 // denied is how an agent refuses a token.

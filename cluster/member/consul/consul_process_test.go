@@ -16,9 +16,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/membertest"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/member/membertest"
 )
 
 // realAgent returns a discovery on a real agent, as cluster name.

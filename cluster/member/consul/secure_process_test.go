@@ -16,10 +16,10 @@ import (
 	"github.com/hashicorp/consul/api"
 
 	"github.com/gendac/gendac/bench/rig"
-	"github.com/gendac/gendac/cluster/keyring/keyringtest"
+	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/bench/rig/membertest"
+	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
-	"github.com/gendac/gendac/cluster/member/membertest"
 )
 
 const (

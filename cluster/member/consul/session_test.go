@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/consul/api"
 
+	"github.com/gendac/gendac/bench/rig/membertest"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/membertest"
 )
 
 var (

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig/membertest"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/membertest"
 	"github.com/gendac/gendac/cluster/member/static"
 )
 

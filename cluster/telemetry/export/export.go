@@ -26,7 +26,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/resource"
 	"go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/gendac/gendac/cluster/descriptors"
+	"github.com/gendac/gendac/cluster/internal/links/descriptors"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 

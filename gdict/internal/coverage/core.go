@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // A Part is the keys under a prefix.

@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: op.proto
+// source: gendac/gdict/v1/op.proto
 
 package wire
 
@@ -58,7 +58,7 @@ type Op struct {
 
 func (x *Op) Reset() {
 	*x = Op{}
-	mi := &file_op_proto_msgTypes[0]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -70,7 +70,7 @@ func (x *Op) String() string {
 func (*Op) ProtoMessage() {}
 
 func (x *Op) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[0]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -83,7 +83,7 @@ func (x *Op) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Op.ProtoReflect.Descriptor instead.
 func (*Op) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{0}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Op) GetVersion() uint32 {
@@ -382,7 +382,7 @@ type Guard struct {
 
 func (x *Guard) Reset() {
 	*x = Guard{}
-	mi := &file_op_proto_msgTypes[1]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -394,7 +394,7 @@ func (x *Guard) String() string {
 func (*Guard) ProtoMessage() {}
 
 func (x *Guard) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[1]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -407,7 +407,7 @@ func (x *Guard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Guard.ProtoReflect.Descriptor instead.
 func (*Guard) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{1}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Guard) GetKey() []byte {
@@ -435,7 +435,7 @@ type Store struct {
 
 func (x *Store) Reset() {
 	*x = Store{}
-	mi := &file_op_proto_msgTypes[2]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -447,7 +447,7 @@ func (x *Store) String() string {
 func (*Store) ProtoMessage() {}
 
 func (x *Store) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[2]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -460,7 +460,7 @@ func (x *Store) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Store.ProtoReflect.Descriptor instead.
 func (*Store) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{2}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Store) GetKey() []byte {
@@ -497,7 +497,7 @@ type Owner struct {
 
 func (x *Owner) Reset() {
 	*x = Owner{}
-	mi := &file_op_proto_msgTypes[3]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -509,7 +509,7 @@ func (x *Owner) String() string {
 func (*Owner) ProtoMessage() {}
 
 func (x *Owner) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[3]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -522,7 +522,7 @@ func (x *Owner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Owner.ProtoReflect.Descriptor instead.
 func (*Owner) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{3}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Owner) GetName() []byte {
@@ -564,7 +564,7 @@ type MemberEnds struct {
 
 func (x *MemberEnds) Reset() {
 	*x = MemberEnds{}
-	mi := &file_op_proto_msgTypes[4]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -576,7 +576,7 @@ func (x *MemberEnds) String() string {
 func (*MemberEnds) ProtoMessage() {}
 
 func (x *MemberEnds) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[4]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -589,7 +589,7 @@ func (x *MemberEnds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberEnds.ProtoReflect.Descriptor instead.
 func (*MemberEnds) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{4}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *MemberEnds) GetName() []byte {
@@ -624,7 +624,7 @@ type KeepLease struct {
 
 func (x *KeepLease) Reset() {
 	*x = KeepLease{}
-	mi := &file_op_proto_msgTypes[5]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +636,7 @@ func (x *KeepLease) String() string {
 func (*KeepLease) ProtoMessage() {}
 
 func (x *KeepLease) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[5]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +649,7 @@ func (x *KeepLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepLease.ProtoReflect.Descriptor instead.
 func (*KeepLease) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{5}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *KeepLease) GetId() uint64 {
@@ -677,7 +677,7 @@ type EndLease struct {
 
 func (x *EndLease) Reset() {
 	*x = EndLease{}
-	mi := &file_op_proto_msgTypes[6]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -689,7 +689,7 @@ func (x *EndLease) String() string {
 func (*EndLease) ProtoMessage() {}
 
 func (x *EndLease) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[6]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -702,7 +702,7 @@ func (x *EndLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndLease.ProtoReflect.Descriptor instead.
 func (*EndLease) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{6}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *EndLease) GetId() uint64 {
@@ -728,7 +728,7 @@ type Erase struct {
 
 func (x *Erase) Reset() {
 	*x = Erase{}
-	mi := &file_op_proto_msgTypes[7]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -740,7 +740,7 @@ func (x *Erase) String() string {
 func (*Erase) ProtoMessage() {}
 
 func (x *Erase) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[7]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -753,7 +753,7 @@ func (x *Erase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erase.ProtoReflect.Descriptor instead.
 func (*Erase) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{7}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Erase) GetKey() []byte {
@@ -773,7 +773,7 @@ type UpdateCounter struct {
 
 func (x *UpdateCounter) Reset() {
 	*x = UpdateCounter{}
-	mi := &file_op_proto_msgTypes[8]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -785,7 +785,7 @@ func (x *UpdateCounter) String() string {
 func (*UpdateCounter) ProtoMessage() {}
 
 func (x *UpdateCounter) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[8]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -798,7 +798,7 @@ func (x *UpdateCounter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateCounter.ProtoReflect.Descriptor instead.
 func (*UpdateCounter) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{8}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *UpdateCounter) GetKey() []byte {
@@ -828,7 +828,7 @@ type CompareAndStore struct {
 
 func (x *CompareAndStore) Reset() {
 	*x = CompareAndStore{}
-	mi := &file_op_proto_msgTypes[9]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -840,7 +840,7 @@ func (x *CompareAndStore) String() string {
 func (*CompareAndStore) ProtoMessage() {}
 
 func (x *CompareAndStore) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[9]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -853,7 +853,7 @@ func (x *CompareAndStore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareAndStore.ProtoReflect.Descriptor instead.
 func (*CompareAndStore) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{9}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CompareAndStore) GetKey() []byte {
@@ -893,7 +893,7 @@ type ErasePrefix struct {
 
 func (x *ErasePrefix) Reset() {
 	*x = ErasePrefix{}
-	mi := &file_op_proto_msgTypes[10]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -905,7 +905,7 @@ func (x *ErasePrefix) String() string {
 func (*ErasePrefix) ProtoMessage() {}
 
 func (x *ErasePrefix) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[10]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -918,7 +918,7 @@ func (x *ErasePrefix) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasePrefix.ProtoReflect.Descriptor instead.
 func (*ErasePrefix) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{10}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ErasePrefix) GetPrefix() []byte {
@@ -938,7 +938,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_op_proto_msgTypes[11]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -950,7 +950,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[11]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,7 +963,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{11}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Append) GetKey() []byte {
@@ -990,7 +990,7 @@ type AppendList struct {
 
 func (x *AppendList) Reset() {
 	*x = AppendList{}
-	mi := &file_op_proto_msgTypes[12]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1002,7 +1002,7 @@ func (x *AppendList) String() string {
 func (*AppendList) ProtoMessage() {}
 
 func (x *AppendList) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[12]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1015,7 +1015,7 @@ func (x *AppendList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendList.ProtoReflect.Descriptor instead.
 func (*AppendList) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{12}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *AppendList) GetKey() []byte {
@@ -1042,7 +1042,7 @@ type Function struct {
 
 func (x *Function) Reset() {
 	*x = Function{}
-	mi := &file_op_proto_msgTypes[13]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1054,7 +1054,7 @@ func (x *Function) String() string {
 func (*Function) ProtoMessage() {}
 
 func (x *Function) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[13]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1067,7 +1067,7 @@ func (x *Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Function.ProtoReflect.Descriptor instead.
 func (*Function) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{13}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Function) GetName() []byte {
@@ -1097,7 +1097,7 @@ type Update struct {
 
 func (x *Update) Reset() {
 	*x = Update{}
-	mi := &file_op_proto_msgTypes[14]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1109,7 +1109,7 @@ func (x *Update) String() string {
 func (*Update) ProtoMessage() {}
 
 func (x *Update) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[14]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1122,7 +1122,7 @@ func (x *Update) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Update.ProtoReflect.Descriptor instead.
 func (*Update) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{14}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Update) GetKey() []byte {
@@ -1173,7 +1173,7 @@ type Updated struct {
 
 func (x *Updated) Reset() {
 	*x = Updated{}
-	mi := &file_op_proto_msgTypes[15]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1185,7 +1185,7 @@ func (x *Updated) String() string {
 func (*Updated) ProtoMessage() {}
 
 func (x *Updated) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[15]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1198,7 +1198,7 @@ func (x *Updated) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Updated.ProtoReflect.Descriptor instead.
 func (*Updated) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{15}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Updated) GetKey() []byte {
@@ -1297,7 +1297,7 @@ type Txn struct {
 
 func (x *Txn) Reset() {
 	*x = Txn{}
-	mi := &file_op_proto_msgTypes[16]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1309,7 +1309,7 @@ func (x *Txn) String() string {
 func (*Txn) ProtoMessage() {}
 
 func (x *Txn) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[16]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1322,7 +1322,7 @@ func (x *Txn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Txn.ProtoReflect.Descriptor instead.
 func (*Txn) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{16}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Txn) GetConditions() []*Condition {
@@ -1363,7 +1363,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_op_proto_msgTypes[17]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1375,7 +1375,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[17]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1388,7 +1388,7 @@ func (x *Condition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Condition.ProtoReflect.Descriptor instead.
 func (*Condition) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{17}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Condition) GetKey() []byte {
@@ -1492,7 +1492,7 @@ type Exists struct {
 
 func (x *Exists) Reset() {
 	*x = Exists{}
-	mi := &file_op_proto_msgTypes[18]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1504,7 +1504,7 @@ func (x *Exists) String() string {
 func (*Exists) ProtoMessage() {}
 
 func (x *Exists) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[18]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1517,7 +1517,7 @@ func (x *Exists) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exists.ProtoReflect.Descriptor instead.
 func (*Exists) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{18}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{18}
 }
 
 type Range struct {
@@ -1530,7 +1530,7 @@ type Range struct {
 
 func (x *Range) Reset() {
 	*x = Range{}
-	mi := &file_op_proto_msgTypes[19]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1542,7 +1542,7 @@ func (x *Range) String() string {
 func (*Range) ProtoMessage() {}
 
 func (x *Range) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[19]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1555,7 +1555,7 @@ func (x *Range) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Range.ProtoReflect.Descriptor instead.
 func (*Range) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{19}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Range) GetMin() int64 {
@@ -1591,7 +1591,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_op_proto_msgTypes[20]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1603,7 +1603,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[20]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1616,7 +1616,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{20}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Limits) GetKey() uint64 {
@@ -1708,7 +1708,7 @@ type Reply struct {
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_op_proto_msgTypes[21]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1720,7 +1720,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[21]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1733,7 +1733,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{21}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Reply) GetVersion() uint32 {
@@ -1954,7 +1954,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_op_proto_msgTypes[22]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1966,7 +1966,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[22]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1979,7 +1979,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{22}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Done) GetRev() uint64 {
@@ -2015,7 +2015,7 @@ type TxnDone struct {
 
 func (x *TxnDone) Reset() {
 	*x = TxnDone{}
-	mi := &file_op_proto_msgTypes[23]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2027,7 +2027,7 @@ func (x *TxnDone) String() string {
 func (*TxnDone) ProtoMessage() {}
 
 func (x *TxnDone) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[23]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2040,7 +2040,7 @@ func (x *TxnDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TxnDone.ProtoReflect.Descriptor instead.
 func (*TxnDone) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{23}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TxnDone) GetRev() uint64 {
@@ -2073,7 +2073,7 @@ type Part struct {
 
 func (x *Part) Reset() {
 	*x = Part{}
-	mi := &file_op_proto_msgTypes[24]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2085,7 +2085,7 @@ func (x *Part) String() string {
 func (*Part) ProtoMessage() {}
 
 func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[24]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2098,7 +2098,7 @@ func (x *Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Part.ProtoReflect.Descriptor instead.
 func (*Part) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{24}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Part) GetNumber() int64 {
@@ -2119,7 +2119,7 @@ type Conflict struct {
 
 func (x *Conflict) Reset() {
 	*x = Conflict{}
-	mi := &file_op_proto_msgTypes[25]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2131,7 +2131,7 @@ func (x *Conflict) String() string {
 func (*Conflict) ProtoMessage() {}
 
 func (x *Conflict) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[25]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2144,7 +2144,7 @@ func (x *Conflict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conflict.ProtoReflect.Descriptor instead.
 func (*Conflict) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{25}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Conflict) GetKey() []byte {
@@ -2180,7 +2180,7 @@ type TooBig struct {
 
 func (x *TooBig) Reset() {
 	*x = TooBig{}
-	mi := &file_op_proto_msgTypes[26]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2192,7 +2192,7 @@ func (x *TooBig) String() string {
 func (*TooBig) ProtoMessage() {}
 
 func (x *TooBig) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[26]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2205,7 +2205,7 @@ func (x *TooBig) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TooBig.ProtoReflect.Descriptor instead.
 func (*TooBig) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{26}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *TooBig) GetWhat() string {
@@ -2246,7 +2246,7 @@ type BadValue struct {
 
 func (x *BadValue) Reset() {
 	*x = BadValue{}
-	mi := &file_op_proto_msgTypes[27]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2258,7 +2258,7 @@ func (x *BadValue) String() string {
 func (*BadValue) ProtoMessage() {}
 
 func (x *BadValue) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[27]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2271,7 +2271,7 @@ func (x *BadValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BadValue.ProtoReflect.Descriptor instead.
 func (*BadValue) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{27}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *BadValue) GetKey() []byte {
@@ -2297,7 +2297,7 @@ type Refused struct {
 
 func (x *Refused) Reset() {
 	*x = Refused{}
-	mi := &file_op_proto_msgTypes[28]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2309,7 +2309,7 @@ func (x *Refused) String() string {
 func (*Refused) ProtoMessage() {}
 
 func (x *Refused) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[28]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2322,7 +2322,7 @@ func (x *Refused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refused.ProtoReflect.Descriptor instead.
 func (*Refused) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{28}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Refused) GetProblem() string {
@@ -2341,7 +2341,7 @@ type Missing struct {
 
 func (x *Missing) Reset() {
 	*x = Missing{}
-	mi := &file_op_proto_msgTypes[29]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2353,7 +2353,7 @@ func (x *Missing) String() string {
 func (*Missing) ProtoMessage() {}
 
 func (x *Missing) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[29]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2366,7 +2366,7 @@ func (x *Missing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Missing.ProtoReflect.Descriptor instead.
 func (*Missing) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{29}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Missing) GetKey() []byte {
@@ -2386,7 +2386,7 @@ type OwnerGone struct {
 
 func (x *OwnerGone) Reset() {
 	*x = OwnerGone{}
-	mi := &file_op_proto_msgTypes[30]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2398,7 @@ func (x *OwnerGone) String() string {
 func (*OwnerGone) ProtoMessage() {}
 
 func (x *OwnerGone) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[30]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2411,7 @@ func (x *OwnerGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerGone.ProtoReflect.Descriptor instead.
 func (*OwnerGone) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{30}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *OwnerGone) GetOwner() *Owner {
@@ -2439,7 +2439,7 @@ type FunctionFailed struct {
 
 func (x *FunctionFailed) Reset() {
 	*x = FunctionFailed{}
-	mi := &file_op_proto_msgTypes[31]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2451,7 +2451,7 @@ func (x *FunctionFailed) String() string {
 func (*FunctionFailed) ProtoMessage() {}
 
 func (x *FunctionFailed) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[31]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2464,7 +2464,7 @@ func (x *FunctionFailed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FunctionFailed.ProtoReflect.Descriptor instead.
 func (*FunctionFailed) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{31}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FunctionFailed) GetKey() []byte {
@@ -2498,7 +2498,7 @@ type Expired struct {
 
 func (x *Expired) Reset() {
 	*x = Expired{}
-	mi := &file_op_proto_msgTypes[32]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2510,7 +2510,7 @@ func (x *Expired) String() string {
 func (*Expired) ProtoMessage() {}
 
 func (x *Expired) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[32]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2523,7 +2523,7 @@ func (x *Expired) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expired.ProtoReflect.Descriptor instead.
 func (*Expired) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{32}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Expired) GetRev() uint64 {
@@ -2544,7 +2544,7 @@ type SnapshotHead struct {
 
 func (x *SnapshotHead) Reset() {
 	*x = SnapshotHead{}
-	mi := &file_op_proto_msgTypes[33]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2556,7 +2556,7 @@ func (x *SnapshotHead) String() string {
 func (*SnapshotHead) ProtoMessage() {}
 
 func (x *SnapshotHead) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[33]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2569,7 +2569,7 @@ func (x *SnapshotHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHead.ProtoReflect.Descriptor instead.
 func (*SnapshotHead) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{33}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SnapshotHead) GetVersion() uint32 {
@@ -2600,7 +2600,7 @@ type Ledger struct {
 
 func (x *Ledger) Reset() {
 	*x = Ledger{}
-	mi := &file_op_proto_msgTypes[34]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2612,7 +2612,7 @@ func (x *Ledger) String() string {
 func (*Ledger) ProtoMessage() {}
 
 func (x *Ledger) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[34]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2625,7 +2625,7 @@ func (x *Ledger) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ledger.ProtoReflect.Descriptor instead.
 func (*Ledger) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{34}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Ledger) GetLimits() *Limits {
@@ -2674,7 +2674,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_op_proto_msgTypes[35]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2686,7 +2686,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[35]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2699,7 +2699,7 @@ func (x *Lease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lease.ProtoReflect.Descriptor instead.
 func (*Lease) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{35}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Lease) GetId() uint64 {
@@ -2735,7 +2735,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_op_proto_msgTypes[36]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2747,7 +2747,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[36]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2760,7 +2760,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{36}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Session) GetId() uint64 {
@@ -2801,7 +2801,7 @@ type Kept struct {
 
 func (x *Kept) Reset() {
 	*x = Kept{}
-	mi := &file_op_proto_msgTypes[37]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +2813,7 @@ func (x *Kept) String() string {
 func (*Kept) ProtoMessage() {}
 
 func (x *Kept) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[37]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +2826,7 @@ func (x *Kept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kept.ProtoReflect.Descriptor instead.
 func (*Kept) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{37}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Kept) GetSeq() uint64 {
@@ -2855,7 +2855,7 @@ type SnapshotTail struct {
 
 func (x *SnapshotTail) Reset() {
 	*x = SnapshotTail{}
-	mi := &file_op_proto_msgTypes[38]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2867,7 +2867,7 @@ func (x *SnapshotTail) String() string {
 func (*SnapshotTail) ProtoMessage() {}
 
 func (x *SnapshotTail) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[38]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2880,7 +2880,7 @@ func (x *SnapshotTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotTail.ProtoReflect.Descriptor instead.
 func (*SnapshotTail) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{38}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SnapshotTail) GetCount() uint64 {
@@ -2909,7 +2909,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_op_proto_msgTypes[39]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2921,7 +2921,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[39]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2934,7 +2934,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{39}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Entry) GetKey() []byte {
@@ -2978,7 +2978,7 @@ type Wants struct {
 
 func (x *Wants) Reset() {
 	*x = Wants{}
-	mi := &file_op_proto_msgTypes[40]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2990,7 +2990,7 @@ func (x *Wants) String() string {
 func (*Wants) ProtoMessage() {}
 
 func (x *Wants) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[40]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3003,7 +3003,7 @@ func (x *Wants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wants.ProtoReflect.Descriptor instead.
 func (*Wants) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{40}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Wants) GetRev() uint64 {
@@ -3048,7 +3048,7 @@ type Followed struct {
 
 func (x *Followed) Reset() {
 	*x = Followed{}
-	mi := &file_op_proto_msgTypes[41]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3060,7 +3060,7 @@ func (x *Followed) String() string {
 func (*Followed) ProtoMessage() {}
 
 func (x *Followed) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[41]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3073,7 +3073,7 @@ func (x *Followed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Followed.ProtoReflect.Descriptor instead.
 func (*Followed) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{41}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Followed) GetId() uint64 {
@@ -3135,7 +3135,7 @@ type Excerpt struct {
 
 func (x *Excerpt) Reset() {
 	*x = Excerpt{}
-	mi := &file_op_proto_msgTypes[42]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3147,7 +3147,7 @@ func (x *Excerpt) String() string {
 func (*Excerpt) ProtoMessage() {}
 
 func (x *Excerpt) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[42]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3160,7 +3160,7 @@ func (x *Excerpt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Excerpt.ProtoReflect.Descriptor instead.
 func (*Excerpt) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{42}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Excerpt) GetRev() uint64 {
@@ -3229,7 +3229,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_op_proto_msgTypes[43]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3241,7 +3241,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[43]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3254,7 +3254,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{43}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Change) GetEntry() *Entry {
@@ -3286,7 +3286,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_op_proto_msgTypes[44]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3298,7 +3298,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[44]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3311,7 +3311,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{44}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Page) GetPart() uint64 {
@@ -3377,7 +3377,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_op_proto_msgTypes[45]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3389,7 +3389,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_op_proto_msgTypes[45]
+	mi := &file_gendac_gdict_v1_op_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3402,7 +3402,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_op_proto_rawDescGZIP(), []int{45}
+	return file_gendac_gdict_v1_op_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Query) GetFrom() []byte {
@@ -3482,11 +3482,11 @@ func (x *Query) GetOnePerWake() bool {
 	return false
 }
 
-var File_op_proto protoreflect.FileDescriptor
+var File_gendac_gdict_v1_op_proto protoreflect.FileDescriptor
 
-const file_op_proto_rawDesc = "" +
+const file_gendac_gdict_v1_op_proto_rawDesc = "" +
 	"\n" +
-	"\bop.proto\x12\x0fgendac.gdict.v1\"\xcb\b\n" +
+	"\x18gendac/gdict/v1/op.proto\x12\x0fgendac.gdict.v1\"\xcb\b\n" +
 	"\x02Op\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12.\n" +
 	"\x05store\x18\x02 \x01(\v2\x16.gendac.gdict.v1.StoreH\x00R\x05store\x12.\n" +
@@ -3739,19 +3739,19 @@ const file_op_proto_rawDesc = "" +
 	"onePerWakeB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
 
 var (
-	file_op_proto_rawDescOnce sync.Once
-	file_op_proto_rawDescData []byte
+	file_gendac_gdict_v1_op_proto_rawDescOnce sync.Once
+	file_gendac_gdict_v1_op_proto_rawDescData []byte
 )
 
-func file_op_proto_rawDescGZIP() []byte {
-	file_op_proto_rawDescOnce.Do(func() {
-		file_op_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_op_proto_rawDesc), len(file_op_proto_rawDesc)))
+func file_gendac_gdict_v1_op_proto_rawDescGZIP() []byte {
+	file_gendac_gdict_v1_op_proto_rawDescOnce.Do(func() {
+		file_gendac_gdict_v1_op_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_gdict_v1_op_proto_rawDesc), len(file_gendac_gdict_v1_op_proto_rawDesc)))
 	})
-	return file_op_proto_rawDescData
+	return file_gendac_gdict_v1_op_proto_rawDescData
 }
 
-var file_op_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
-var file_op_proto_goTypes = []any{
+var file_gendac_gdict_v1_op_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_gendac_gdict_v1_op_proto_goTypes = []any{
 	(*Op)(nil),              // 0: gendac.gdict.v1.Op
 	(*Guard)(nil),           // 1: gendac.gdict.v1.Guard
 	(*Store)(nil),           // 2: gendac.gdict.v1.Store
@@ -3799,7 +3799,7 @@ var file_op_proto_goTypes = []any{
 	(*Page)(nil),            // 44: gendac.gdict.v1.Page
 	(*Query)(nil),           // 45: gendac.gdict.v1.Query
 }
-var file_op_proto_depIdxs = []int32{
+var file_gendac_gdict_v1_op_proto_depIdxs = []int32{
 	2,  // 0: gendac.gdict.v1.Op.store:type_name -> gendac.gdict.v1.Store
 	7,  // 1: gendac.gdict.v1.Op.erase:type_name -> gendac.gdict.v1.Erase
 	8,  // 2: gendac.gdict.v1.Op.update_counter:type_name -> gendac.gdict.v1.UpdateCounter
@@ -3862,12 +3862,12 @@ var file_op_proto_depIdxs = []int32{
 	0,  // [0:55] is the sub-list for field type_name
 }
 
-func init() { file_op_proto_init() }
-func file_op_proto_init() {
-	if File_op_proto != nil {
+func init() { file_gendac_gdict_v1_op_proto_init() }
+func file_gendac_gdict_v1_op_proto_init() {
+	if File_gendac_gdict_v1_op_proto != nil {
 		return
 	}
-	file_op_proto_msgTypes[0].OneofWrappers = []any{
+	file_gendac_gdict_v1_op_proto_msgTypes[0].OneofWrappers = []any{
 		(*Op_Store)(nil),
 		(*Op_Erase)(nil),
 		(*Op_UpdateCounter)(nil),
@@ -3884,20 +3884,20 @@ func file_op_proto_init() {
 		(*Op_KeepLease)(nil),
 		(*Op_EndLease)(nil),
 	}
-	file_op_proto_msgTypes[14].OneofWrappers = []any{}
-	file_op_proto_msgTypes[15].OneofWrappers = []any{
+	file_gendac_gdict_v1_op_proto_msgTypes[14].OneofWrappers = []any{}
+	file_gendac_gdict_v1_op_proto_msgTypes[15].OneofWrappers = []any{
 		(*Updated_Value)(nil),
 		(*Updated_Missing)(nil),
 		(*Updated_Problem)(nil),
 	}
-	file_op_proto_msgTypes[17].OneofWrappers = []any{
+	file_gendac_gdict_v1_op_proto_msgTypes[17].OneofWrappers = []any{
 		(*Condition_Rev)(nil),
 		(*Condition_Exists)(nil),
 		(*Condition_Value)(nil),
 		(*Condition_OtherValue)(nil),
 		(*Condition_Counter)(nil),
 	}
-	file_op_proto_msgTypes[21].OneofWrappers = []any{
+	file_gendac_gdict_v1_op_proto_msgTypes[21].OneofWrappers = []any{
 		(*Reply_Done)(nil),
 		(*Reply_Conflict)(nil),
 		(*Reply_TooBig)(nil),
@@ -3911,22 +3911,22 @@ func file_op_proto_init() {
 		(*Reply_OwnerGone)(nil),
 		(*Reply_Guarded)(nil),
 	}
-	file_op_proto_msgTypes[42].OneofWrappers = []any{}
+	file_gendac_gdict_v1_op_proto_msgTypes[42].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_op_proto_rawDesc), len(file_op_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_gdict_v1_op_proto_rawDesc), len(file_gendac_gdict_v1_op_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_op_proto_goTypes,
-		DependencyIndexes: file_op_proto_depIdxs,
-		MessageInfos:      file_op_proto_msgTypes,
+		GoTypes:           file_gendac_gdict_v1_op_proto_goTypes,
+		DependencyIndexes: file_gendac_gdict_v1_op_proto_depIdxs,
+		MessageInfos:      file_gendac_gdict_v1_op_proto_msgTypes,
 	}.Build()
-	File_op_proto = out.File
-	file_op_proto_goTypes = nil
-	file_op_proto_depIdxs = nil
+	File_gendac_gdict_v1_op_proto = out.File
+	file_gendac_gdict_v1_op_proto_goTypes = nil
+	file_gendac_gdict_v1_op_proto_depIdxs = nil
 }

@@ -4,6 +4,4 @@
 // The decoder has to check versions, kinds and limits.
 package wire
 
-//go:generate go build -o ./protoc-gen-go google.golang.org/protobuf/cmd/protoc-gen-go
-//go:generate protoc --plugin=protoc-gen-go=./protoc-gen-go --go_out=. --go_opt=paths=source_relative op.proto
-//go:generate rm ./protoc-gen-go
+//go:generate sh -c "protoc --plugin=protoc-gen-go=$DOLLAR(go tool -n protoc-gen-go) -I gendac/gdict/v1=. --go_out=module=github.com/gendac/gendac/gdict/internal/wire:. *.proto"

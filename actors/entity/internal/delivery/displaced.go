@@ -8,7 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
-	"github.com/gendac/gendac/behaviours/clustertime"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 const (

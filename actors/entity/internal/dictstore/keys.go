@@ -8,7 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // Everything in this file is a stored format, and members of all releases have to agree on it.

@@ -15,7 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // These keys are a stored format. A message has two: one in the inbox of its receiver, and an empty one in the index of the group.

@@ -6,7 +6,7 @@ import (
 	"iter"
 
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // The reads in this file are local on a member with a replica, and ask the leader on a thin one.

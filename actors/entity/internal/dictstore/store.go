@@ -16,7 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/gdict"
-	"github.com/gendac/gendac/gdict/entitydata"
+	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
 // A Store is the store of one activation of a unit in the cluster's dictionary.

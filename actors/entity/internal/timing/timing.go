@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/clustertime"
+	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 )
 
 // MaxYear is the last year in which a durable message may be due.

@@ -1,4 +1,4 @@
 // Package wire has the messages between the caller of an entity and its unit.
 package wire
 
-//go:generate sh -c "bin=$DOLLAR(mktemp -d) && go build -o $DOLLAR{bin} google.golang.org/protobuf/cmd/protoc-gen-go && PATH=$DOLLAR{bin}:$DOLLAR{PATH} protoc --go_out=. --go_opt=paths=source_relative *.proto; rm -r $DOLLAR{bin}"
+//go:generate sh -c "protoc --plugin=protoc-gen-go=$DOLLAR(go tool -n protoc-gen-go) -I gendac/entity/v1=. --go_out=module=github.com/gendac/gendac/actors/entity/internal/wire:. *.proto"

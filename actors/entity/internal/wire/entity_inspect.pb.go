@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: entity_inspect.proto
+// source: gendac/entity/v1/entity_inspect.proto
 
 package wire
 
@@ -60,11 +60,11 @@ func (x Operation_Verb) String() string {
 }
 
 func (Operation_Verb) Descriptor() protoreflect.EnumDescriptor {
-	return file_entity_inspect_proto_enumTypes[0].Descriptor()
+	return file_gendac_entity_v1_entity_inspect_proto_enumTypes[0].Descriptor()
 }
 
 func (Operation_Verb) Type() protoreflect.EnumType {
-	return &file_entity_inspect_proto_enumTypes[0]
+	return &file_gendac_entity_v1_entity_inspect_proto_enumTypes[0]
 }
 
 func (x Operation_Verb) Number() protoreflect.EnumNumber {
@@ -73,7 +73,7 @@ func (x Operation_Verb) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Operation_Verb.Descriptor instead.
 func (Operation_Verb) EnumDescriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{11, 0}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{11, 0}
 }
 
 // Inspect asks a unit what is stored of a key.
@@ -86,7 +86,7 @@ type Inspect struct {
 
 func (x *Inspect) Reset() {
 	*x = Inspect{}
-	mi := &file_entity_inspect_proto_msgTypes[0]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -98,7 +98,7 @@ func (x *Inspect) String() string {
 func (*Inspect) ProtoMessage() {}
 
 func (x *Inspect) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[0]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -111,7 +111,7 @@ func (x *Inspect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Inspect.ProtoReflect.Descriptor instead.
 func (*Inspect) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{0}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Inspect) GetKey() []byte {
@@ -134,7 +134,7 @@ type Inspection struct {
 
 func (x *Inspection) Reset() {
 	*x = Inspection{}
-	mi := &file_entity_inspect_proto_msgTypes[1]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -146,7 +146,7 @@ func (x *Inspection) String() string {
 func (*Inspection) ProtoMessage() {}
 
 func (x *Inspection) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[1]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -159,7 +159,7 @@ func (x *Inspection) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Inspection.ProtoReflect.Descriptor instead.
 func (*Inspection) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{1}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Inspection) GetLive() bool {
@@ -204,7 +204,7 @@ type Pending struct {
 
 func (x *Pending) Reset() {
 	*x = Pending{}
-	mi := &file_entity_inspect_proto_msgTypes[2]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -216,7 +216,7 @@ func (x *Pending) String() string {
 func (*Pending) ProtoMessage() {}
 
 func (x *Pending) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[2]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -229,7 +229,7 @@ func (x *Pending) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pending.ProtoReflect.Descriptor instead.
 func (*Pending) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{2}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Pending) GetFromGroup() string {
@@ -286,7 +286,7 @@ type Survey struct {
 
 func (x *Survey) Reset() {
 	*x = Survey{}
-	mi := &file_entity_inspect_proto_msgTypes[3]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -298,7 +298,7 @@ func (x *Survey) String() string {
 func (*Survey) ProtoMessage() {}
 
 func (x *Survey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[3]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -311,7 +311,7 @@ func (x *Survey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Survey.ProtoReflect.Descriptor instead.
 func (*Survey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{3}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Survey) GetOf() isSurvey_Of {
@@ -441,7 +441,7 @@ type Freeze struct {
 
 func (x *Freeze) Reset() {
 	*x = Freeze{}
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -453,7 +453,7 @@ func (x *Freeze) String() string {
 func (*Freeze) ProtoMessage() {}
 
 func (x *Freeze) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[4]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -466,7 +466,7 @@ func (x *Freeze) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{4}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Freeze) GetFilter() *MessageSurvey {
@@ -493,7 +493,7 @@ type Tags struct {
 
 func (x *Tags) Reset() {
 	*x = Tags{}
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -505,7 +505,7 @@ func (x *Tags) String() string {
 func (*Tags) ProtoMessage() {}
 
 func (x *Tags) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[5]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -518,7 +518,7 @@ func (x *Tags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tags.ProtoReflect.Descriptor instead.
 func (*Tags) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{5}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Tags) GetTags() []string {
@@ -540,7 +540,7 @@ type KeySurvey struct {
 
 func (x *KeySurvey) Reset() {
 	*x = KeySurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -552,7 +552,7 @@ func (x *KeySurvey) String() string {
 func (*KeySurvey) ProtoMessage() {}
 
 func (x *KeySurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[6]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -565,7 +565,7 @@ func (x *KeySurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeySurvey.ProtoReflect.Descriptor instead.
 func (*KeySurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{6}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *KeySurvey) GetPrefix() []byte {
@@ -606,7 +606,7 @@ type MessageSurvey struct {
 
 func (x *MessageSurvey) Reset() {
 	*x = MessageSurvey{}
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -618,7 +618,7 @@ func (x *MessageSurvey) String() string {
 func (*MessageSurvey) ProtoMessage() {}
 
 func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[7]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -631,7 +631,7 @@ func (x *MessageSurvey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSurvey.ProtoReflect.Descriptor instead.
 func (*MessageSurvey) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{7}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *MessageSurvey) GetKey() []byte {
@@ -702,7 +702,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -714,7 +714,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[8]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -727,7 +727,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{8}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Position) GetKey() []byte {
@@ -767,7 +767,7 @@ type Surveyed struct {
 
 func (x *Surveyed) Reset() {
 	*x = Surveyed{}
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -779,7 +779,7 @@ func (x *Surveyed) String() string {
 func (*Surveyed) ProtoMessage() {}
 
 func (x *Surveyed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[9]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -792,7 +792,7 @@ func (x *Surveyed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Surveyed.ProtoReflect.Descriptor instead.
 func (*Surveyed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{9}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Surveyed) GetKeys() [][]byte {
@@ -863,7 +863,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -875,7 +875,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[10]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -888,7 +888,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{10}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Listed) GetAt() *Position {
@@ -973,7 +973,7 @@ type Operation struct {
 
 func (x *Operation) Reset() {
 	*x = Operation{}
-	mi := &file_entity_inspect_proto_msgTypes[11]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +985,7 @@ func (x *Operation) String() string {
 func (*Operation) ProtoMessage() {}
 
 func (x *Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[11]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +998,7 @@ func (x *Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operation.ProtoReflect.Descriptor instead.
 func (*Operation) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{11}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Operation) GetVerb() Operation_Verb {
@@ -1034,7 +1034,7 @@ type Operated struct {
 
 func (x *Operated) Reset() {
 	*x = Operated{}
-	mi := &file_entity_inspect_proto_msgTypes[12]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1046,7 +1046,7 @@ func (x *Operated) String() string {
 func (*Operated) ProtoMessage() {}
 
 func (x *Operated) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_inspect_proto_msgTypes[12]
+	mi := &file_gendac_entity_v1_entity_inspect_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1059,7 +1059,7 @@ func (x *Operated) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Operated.ProtoReflect.Descriptor instead.
 func (*Operated) Descriptor() ([]byte, []int) {
-	return file_entity_inspect_proto_rawDescGZIP(), []int{12}
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Operated) GetChanged() []uint32 {
@@ -1083,11 +1083,11 @@ func (x *Operated) GetRunning() string {
 	return ""
 }
 
-var File_entity_inspect_proto protoreflect.FileDescriptor
+var File_gendac_entity_v1_entity_inspect_proto protoreflect.FileDescriptor
 
-const file_entity_inspect_proto_rawDesc = "" +
+const file_gendac_entity_v1_entity_inspect_proto_rawDesc = "" +
 	"\n" +
-	"\x14entity_inspect.proto\x12\x10gendac.entity.v1\"\x1b\n" +
+	"%gendac/entity/v1/entity_inspect.proto\x12\x10gendac.entity.v1\"\x1b\n" +
 	"\aInspect\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\"\x85\x01\n" +
 	"\n" +
@@ -1175,20 +1175,20 @@ const file_entity_inspect_proto_rawDesc = "" +
 	"\arunning\x18\x03 \x01(\tR\arunningB6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
 
 var (
-	file_entity_inspect_proto_rawDescOnce sync.Once
-	file_entity_inspect_proto_rawDescData []byte
+	file_gendac_entity_v1_entity_inspect_proto_rawDescOnce sync.Once
+	file_gendac_entity_v1_entity_inspect_proto_rawDescData []byte
 )
 
-func file_entity_inspect_proto_rawDescGZIP() []byte {
-	file_entity_inspect_proto_rawDescOnce.Do(func() {
-		file_entity_inspect_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_entity_inspect_proto_rawDesc), len(file_entity_inspect_proto_rawDesc)))
+func file_gendac_entity_v1_entity_inspect_proto_rawDescGZIP() []byte {
+	file_gendac_entity_v1_entity_inspect_proto_rawDescOnce.Do(func() {
+		file_gendac_entity_v1_entity_inspect_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_entity_v1_entity_inspect_proto_rawDesc), len(file_gendac_entity_v1_entity_inspect_proto_rawDesc)))
 	})
-	return file_entity_inspect_proto_rawDescData
+	return file_gendac_entity_v1_entity_inspect_proto_rawDescData
 }
 
-var file_entity_inspect_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
-var file_entity_inspect_proto_goTypes = []any{
+var file_gendac_entity_v1_entity_inspect_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_gendac_entity_v1_entity_inspect_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_gendac_entity_v1_entity_inspect_proto_goTypes = []any{
 	(Operation_Verb)(0),   // 0: gendac.entity.v1.Operation.Verb
 	(*Inspect)(nil),       // 1: gendac.entity.v1.Inspect
 	(*Inspection)(nil),    // 2: gendac.entity.v1.Inspection
@@ -1204,7 +1204,7 @@ var file_entity_inspect_proto_goTypes = []any{
 	(*Operation)(nil),     // 12: gendac.entity.v1.Operation
 	(*Operated)(nil),      // 13: gendac.entity.v1.Operated
 }
-var file_entity_inspect_proto_depIdxs = []int32{
+var file_gendac_entity_v1_entity_inspect_proto_depIdxs = []int32{
 	3,  // 0: gendac.entity.v1.Inspection.pending:type_name -> gendac.entity.v1.Pending
 	7,  // 1: gendac.entity.v1.Survey.keys:type_name -> gendac.entity.v1.KeySurvey
 	8,  // 2: gendac.entity.v1.Survey.messages:type_name -> gendac.entity.v1.MessageSurvey
@@ -1226,12 +1226,12 @@ var file_entity_inspect_proto_depIdxs = []int32{
 	0,  // [0:14] is the sub-list for field type_name
 }
 
-func init() { file_entity_inspect_proto_init() }
-func file_entity_inspect_proto_init() {
-	if File_entity_inspect_proto != nil {
+func init() { file_gendac_entity_v1_entity_inspect_proto_init() }
+func file_gendac_entity_v1_entity_inspect_proto_init() {
+	if File_gendac_entity_v1_entity_inspect_proto != nil {
 		return
 	}
-	file_entity_inspect_proto_msgTypes[3].OneofWrappers = []any{
+	file_gendac_entity_v1_entity_inspect_proto_msgTypes[3].OneofWrappers = []any{
 		(*Survey_Keys)(nil),
 		(*Survey_Messages)(nil),
 		(*Survey_Count)(nil),
@@ -1240,23 +1240,23 @@ func file_entity_inspect_proto_init() {
 		(*Survey_Freeze)(nil),
 		(*Survey_Unnoted)(nil),
 	}
-	file_entity_inspect_proto_msgTypes[7].OneofWrappers = []any{}
+	file_gendac_entity_v1_entity_inspect_proto_msgTypes[7].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_inspect_proto_rawDesc), len(file_entity_inspect_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_entity_v1_entity_inspect_proto_rawDesc), len(file_gendac_entity_v1_entity_inspect_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_entity_inspect_proto_goTypes,
-		DependencyIndexes: file_entity_inspect_proto_depIdxs,
-		EnumInfos:         file_entity_inspect_proto_enumTypes,
-		MessageInfos:      file_entity_inspect_proto_msgTypes,
+		GoTypes:           file_gendac_entity_v1_entity_inspect_proto_goTypes,
+		DependencyIndexes: file_gendac_entity_v1_entity_inspect_proto_depIdxs,
+		EnumInfos:         file_gendac_entity_v1_entity_inspect_proto_enumTypes,
+		MessageInfos:      file_gendac_entity_v1_entity_inspect_proto_msgTypes,
 	}.Build()
-	File_entity_inspect_proto = out.File
-	file_entity_inspect_proto_goTypes = nil
-	file_entity_inspect_proto_depIdxs = nil
+	File_gendac_entity_v1_entity_inspect_proto = out.File
+	file_gendac_entity_v1_entity_inspect_proto_goTypes = nil
+	file_gendac_entity_v1_entity_inspect_proto_depIdxs = nil
 }

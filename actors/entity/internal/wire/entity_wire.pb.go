@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: entity_wire.proto
+// source: gendac/entity/v1/entity_wire.proto
 
 package wire
 
@@ -57,11 +57,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_entity_wire_proto_enumTypes[0].Descriptor()
+	return file_gendac_entity_v1_entity_wire_proto_enumTypes[0].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_entity_wire_proto_enumTypes[0]
+	return &file_gendac_entity_v1_entity_wire_proto_enumTypes[0]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -70,7 +70,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{0}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{0}
 }
 
 // Request is one attempt to call an entity, or to cast to it.
@@ -91,7 +91,7 @@ type Request struct {
 
 func (x *Request) Reset() {
 	*x = Request{}
-	mi := &file_entity_wire_proto_msgTypes[0]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -103,7 +103,7 @@ func (x *Request) String() string {
 func (*Request) ProtoMessage() {}
 
 func (x *Request) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[0]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -116,7 +116,7 @@ func (x *Request) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Request.ProtoReflect.Descriptor instead.
 func (*Request) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{0}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Request) GetKey() []byte {
@@ -200,7 +200,7 @@ type Reply struct {
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_entity_wire_proto_msgTypes[1]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -212,7 +212,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[1]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -225,7 +225,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{1}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Reply) GetOutcome() Outcome {
@@ -296,7 +296,7 @@ type Nudge struct {
 
 func (x *Nudge) Reset() {
 	*x = Nudge{}
-	mi := &file_entity_wire_proto_msgTypes[2]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -308,7 +308,7 @@ func (x *Nudge) String() string {
 func (*Nudge) ProtoMessage() {}
 
 func (x *Nudge) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[2]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -321,7 +321,7 @@ func (x *Nudge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Nudge.ProtoReflect.Descriptor instead.
 func (*Nudge) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{2}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Nudge) GetKey() []byte {
@@ -356,7 +356,7 @@ type Value struct {
 
 func (x *Value) Reset() {
 	*x = Value{}
-	mi := &file_entity_wire_proto_msgTypes[3]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -368,7 +368,7 @@ func (x *Value) String() string {
 func (*Value) ProtoMessage() {}
 
 func (x *Value) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[3]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -381,7 +381,7 @@ func (x *Value) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Value.ProtoReflect.Descriptor instead.
 func (*Value) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{3}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Value) GetType() string {
@@ -413,7 +413,7 @@ type Durable struct {
 
 func (x *Durable) Reset() {
 	*x = Durable{}
-	mi := &file_entity_wire_proto_msgTypes[4]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -425,7 +425,7 @@ func (x *Durable) String() string {
 func (*Durable) ProtoMessage() {}
 
 func (x *Durable) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[4]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -438,7 +438,7 @@ func (x *Durable) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Durable.ProtoReflect.Descriptor instead.
 func (*Durable) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{4}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Durable) GetMessage() *Value {
@@ -497,7 +497,7 @@ type Machine struct {
 
 func (x *Machine) Reset() {
 	*x = Machine{}
-	mi := &file_entity_wire_proto_msgTypes[5]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -509,7 +509,7 @@ func (x *Machine) String() string {
 func (*Machine) ProtoMessage() {}
 
 func (x *Machine) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[5]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -522,7 +522,7 @@ func (x *Machine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Machine.ProtoReflect.Descriptor instead.
 func (*Machine) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{5}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Machine) GetState() []byte {
@@ -572,7 +572,7 @@ type Timeout struct {
 
 func (x *Timeout) Reset() {
 	*x = Timeout{}
-	mi := &file_entity_wire_proto_msgTypes[6]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -584,7 +584,7 @@ func (x *Timeout) String() string {
 func (*Timeout) ProtoMessage() {}
 
 func (x *Timeout) ProtoReflect() protoreflect.Message {
-	mi := &file_entity_wire_proto_msgTypes[6]
+	mi := &file_gendac_entity_v1_entity_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -597,7 +597,7 @@ func (x *Timeout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeout.ProtoReflect.Descriptor instead.
 func (*Timeout) Descriptor() ([]byte, []int) {
-	return file_entity_wire_proto_rawDescGZIP(), []int{6}
+	return file_gendac_entity_v1_entity_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Timeout) GetKind() int32 {
@@ -628,11 +628,11 @@ func (x *Timeout) GetAt() int64 {
 	return 0
 }
 
-var File_entity_wire_proto protoreflect.FileDescriptor
+var File_gendac_entity_v1_entity_wire_proto protoreflect.FileDescriptor
 
-const file_entity_wire_proto_rawDesc = "" +
+const file_gendac_entity_v1_entity_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x11entity_wire.proto\x12\x10gendac.entity.v1\"\xb9\x01\n" +
+	"\"gendac/entity/v1/entity_wire.proto\x12\x10gendac.entity.v1\"\xb9\x01\n" +
 	"\aRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
@@ -687,20 +687,20 @@ const file_entity_wire_proto_rawDesc = "" +
 	"\x0eOUTCOME_FAILED\x10\x03B6Z4github.com/gendac/gendac/actors/entity/internal/wireb\x06proto3"
 
 var (
-	file_entity_wire_proto_rawDescOnce sync.Once
-	file_entity_wire_proto_rawDescData []byte
+	file_gendac_entity_v1_entity_wire_proto_rawDescOnce sync.Once
+	file_gendac_entity_v1_entity_wire_proto_rawDescData []byte
 )
 
-func file_entity_wire_proto_rawDescGZIP() []byte {
-	file_entity_wire_proto_rawDescOnce.Do(func() {
-		file_entity_wire_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_entity_wire_proto_rawDesc), len(file_entity_wire_proto_rawDesc)))
+func file_gendac_entity_v1_entity_wire_proto_rawDescGZIP() []byte {
+	file_gendac_entity_v1_entity_wire_proto_rawDescOnce.Do(func() {
+		file_gendac_entity_v1_entity_wire_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_entity_v1_entity_wire_proto_rawDesc), len(file_gendac_entity_v1_entity_wire_proto_rawDesc)))
 	})
-	return file_entity_wire_proto_rawDescData
+	return file_gendac_entity_v1_entity_wire_proto_rawDescData
 }
 
-var file_entity_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_entity_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
-var file_entity_wire_proto_goTypes = []any{
+var file_gendac_entity_v1_entity_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_gendac_entity_v1_entity_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_gendac_entity_v1_entity_wire_proto_goTypes = []any{
 	(Outcome)(0),    // 0: gendac.entity.v1.Outcome
 	(*Request)(nil), // 1: gendac.entity.v1.Request
 	(*Reply)(nil),   // 2: gendac.entity.v1.Reply
@@ -710,7 +710,7 @@ var file_entity_wire_proto_goTypes = []any{
 	(*Machine)(nil), // 6: gendac.entity.v1.Machine
 	(*Timeout)(nil), // 7: gendac.entity.v1.Timeout
 }
-var file_entity_wire_proto_depIdxs = []int32{
+var file_gendac_entity_v1_entity_wire_proto_depIdxs = []int32{
 	0, // 0: gendac.entity.v1.Reply.outcome:type_name -> gendac.entity.v1.Outcome
 	4, // 1: gendac.entity.v1.Durable.message:type_name -> gendac.entity.v1.Value
 	7, // 2: gendac.entity.v1.Machine.timeouts:type_name -> gendac.entity.v1.Timeout
@@ -723,27 +723,27 @@ var file_entity_wire_proto_depIdxs = []int32{
 	0, // [0:5] is the sub-list for field type_name
 }
 
-func init() { file_entity_wire_proto_init() }
-func file_entity_wire_proto_init() {
-	if File_entity_wire_proto != nil {
+func init() { file_gendac_entity_v1_entity_wire_proto_init() }
+func file_gendac_entity_v1_entity_wire_proto_init() {
+	if File_gendac_entity_v1_entity_wire_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_entity_wire_proto_rawDesc), len(file_entity_wire_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_entity_v1_entity_wire_proto_rawDesc), len(file_gendac_entity_v1_entity_wire_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_entity_wire_proto_goTypes,
-		DependencyIndexes: file_entity_wire_proto_depIdxs,
-		EnumInfos:         file_entity_wire_proto_enumTypes,
-		MessageInfos:      file_entity_wire_proto_msgTypes,
+		GoTypes:           file_gendac_entity_v1_entity_wire_proto_goTypes,
+		DependencyIndexes: file_gendac_entity_v1_entity_wire_proto_depIdxs,
+		EnumInfos:         file_gendac_entity_v1_entity_wire_proto_enumTypes,
+		MessageInfos:      file_gendac_entity_v1_entity_wire_proto_msgTypes,
 	}.Build()
-	File_entity_wire_proto = out.File
-	file_entity_wire_proto_goTypes = nil
-	file_entity_wire_proto_depIdxs = nil
+	File_gendac_entity_v1_entity_wire_proto = out.File
+	file_gendac_entity_v1_entity_wire_proto_goTypes = nil
+	file_gendac_entity_v1_entity_wire_proto_depIdxs = nil
 }

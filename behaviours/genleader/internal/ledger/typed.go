@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // Typed is what a behaviour of package replicated offers to its group beyond the public callbacks. Types and the last two methods also run

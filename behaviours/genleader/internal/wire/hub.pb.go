@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: hub.proto
+// source: gendac/genleader/v1/hub.proto
 
 package wire
 
@@ -32,7 +32,7 @@ type HubFrame struct {
 
 func (x *HubFrame) Reset() {
 	*x = HubFrame{}
-	mi := &file_hub_proto_msgTypes[0]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -44,7 +44,7 @@ func (x *HubFrame) String() string {
 func (*HubFrame) ProtoMessage() {}
 
 func (x *HubFrame) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[0]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -57,7 +57,7 @@ func (x *HubFrame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HubFrame.ProtoReflect.Descriptor instead.
 func (*HubFrame) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{0}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *HubFrame) GetChanges() uint64 {
@@ -90,7 +90,7 @@ type Part struct {
 
 func (x *Part) Reset() {
 	*x = Part{}
-	mi := &file_hub_proto_msgTypes[1]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -102,7 +102,7 @@ func (x *Part) String() string {
 func (*Part) ProtoMessage() {}
 
 func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[1]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -115,7 +115,7 @@ func (x *Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Part.ProtoReflect.Descriptor instead.
 func (*Part) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{1}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Part) GetWhat() isPart_What {
@@ -215,7 +215,7 @@ type Opened struct {
 
 func (x *Opened) Reset() {
 	*x = Opened{}
-	mi := &file_hub_proto_msgTypes[2]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -227,7 +227,7 @@ func (x *Opened) String() string {
 func (*Opened) ProtoMessage() {}
 
 func (x *Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[2]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -240,7 +240,7 @@ func (x *Opened) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Opened.ProtoReflect.Descriptor instead.
 func (*Opened) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{2}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Opened) GetGroup() string {
@@ -268,7 +268,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_hub_proto_msgTypes[3]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -280,7 +280,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[3]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -293,7 +293,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{3}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Listing) GetChanges() uint64 {
@@ -319,7 +319,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_hub_proto_msgTypes[4]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -331,7 +331,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[4]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -344,7 +344,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{4}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{4}
 }
 
 // Data is a frame of a group. The incarnation is that of the sender's member of it.
@@ -359,7 +359,7 @@ type Data struct {
 
 func (x *Data) Reset() {
 	*x = Data{}
-	mi := &file_hub_proto_msgTypes[5]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -371,7 +371,7 @@ func (x *Data) String() string {
 func (*Data) ProtoMessage() {}
 
 func (x *Data) ProtoReflect() protoreflect.Message {
-	mi := &file_hub_proto_msgTypes[5]
+	mi := &file_gendac_genleader_v1_hub_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -384,7 +384,7 @@ func (x *Data) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Data.ProtoReflect.Descriptor instead.
 func (*Data) Descriptor() ([]byte, []int) {
-	return file_hub_proto_rawDescGZIP(), []int{5}
+	return file_gendac_genleader_v1_hub_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Data) GetGroup() string {
@@ -408,11 +408,11 @@ func (x *Data) GetFrame() []byte {
 	return nil
 }
 
-var File_hub_proto protoreflect.FileDescriptor
+var File_gendac_genleader_v1_hub_proto protoreflect.FileDescriptor
 
-const file_hub_proto_rawDesc = "" +
+const file_gendac_genleader_v1_hub_proto_rawDesc = "" +
 	"\n" +
-	"\thub.proto\x12\x13gendac.genleader.v1\"U\n" +
+	"\x1dgendac/genleader/v1/hub.proto\x12\x13gendac.genleader.v1\"U\n" +
 	"\bHubFrame\x12\x18\n" +
 	"\achanges\x18\x01 \x01(\x04R\achanges\x12/\n" +
 	"\x05parts\x18\x02 \x03(\v2\x19.gendac.genleader.v1.PartR\x05parts\"\x95\x02\n" +
@@ -436,19 +436,19 @@ const file_hub_proto_rawDesc = "" +
 	"\x05frame\x18\x03 \x01(\fR\x05frameB=Z;github.com/gendac/gendac/behaviours/genleader/internal/wireb\x06proto3"
 
 var (
-	file_hub_proto_rawDescOnce sync.Once
-	file_hub_proto_rawDescData []byte
+	file_gendac_genleader_v1_hub_proto_rawDescOnce sync.Once
+	file_gendac_genleader_v1_hub_proto_rawDescData []byte
 )
 
-func file_hub_proto_rawDescGZIP() []byte {
-	file_hub_proto_rawDescOnce.Do(func() {
-		file_hub_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_hub_proto_rawDesc), len(file_hub_proto_rawDesc)))
+func file_gendac_genleader_v1_hub_proto_rawDescGZIP() []byte {
+	file_gendac_genleader_v1_hub_proto_rawDescOnce.Do(func() {
+		file_gendac_genleader_v1_hub_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_genleader_v1_hub_proto_rawDesc), len(file_gendac_genleader_v1_hub_proto_rawDesc)))
 	})
-	return file_hub_proto_rawDescData
+	return file_gendac_genleader_v1_hub_proto_rawDescData
 }
 
-var file_hub_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
-var file_hub_proto_goTypes = []any{
+var file_gendac_genleader_v1_hub_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_gendac_genleader_v1_hub_proto_goTypes = []any{
 	(*HubFrame)(nil), // 0: gendac.genleader.v1.HubFrame
 	(*Part)(nil),     // 1: gendac.genleader.v1.Part
 	(*Opened)(nil),   // 2: gendac.genleader.v1.Opened
@@ -456,7 +456,7 @@ var file_hub_proto_goTypes = []any{
 	(*Ask)(nil),      // 4: gendac.genleader.v1.Ask
 	(*Data)(nil),     // 5: gendac.genleader.v1.Data
 }
-var file_hub_proto_depIdxs = []int32{
+var file_gendac_genleader_v1_hub_proto_depIdxs = []int32{
 	1, // 0: gendac.genleader.v1.HubFrame.parts:type_name -> gendac.genleader.v1.Part
 	2, // 1: gendac.genleader.v1.Part.opened:type_name -> gendac.genleader.v1.Opened
 	2, // 2: gendac.genleader.v1.Part.closed:type_name -> gendac.genleader.v1.Opened
@@ -471,12 +471,12 @@ var file_hub_proto_depIdxs = []int32{
 	0, // [0:7] is the sub-list for field type_name
 }
 
-func init() { file_hub_proto_init() }
-func file_hub_proto_init() {
-	if File_hub_proto != nil {
+func init() { file_gendac_genleader_v1_hub_proto_init() }
+func file_gendac_genleader_v1_hub_proto_init() {
+	if File_gendac_genleader_v1_hub_proto != nil {
 		return
 	}
-	file_hub_proto_msgTypes[1].OneofWrappers = []any{
+	file_gendac_genleader_v1_hub_proto_msgTypes[1].OneofWrappers = []any{
 		(*Part_Opened)(nil),
 		(*Part_Closed)(nil),
 		(*Part_Listing)(nil),
@@ -487,17 +487,17 @@ func file_hub_proto_init() {
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_hub_proto_rawDesc), len(file_hub_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_genleader_v1_hub_proto_rawDesc), len(file_gendac_genleader_v1_hub_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_hub_proto_goTypes,
-		DependencyIndexes: file_hub_proto_depIdxs,
-		MessageInfos:      file_hub_proto_msgTypes,
+		GoTypes:           file_gendac_genleader_v1_hub_proto_goTypes,
+		DependencyIndexes: file_gendac_genleader_v1_hub_proto_depIdxs,
+		MessageInfos:      file_gendac_genleader_v1_hub_proto_msgTypes,
 	}.Build()
-	File_hub_proto = out.File
-	file_hub_proto_goTypes = nil
-	file_hub_proto_depIdxs = nil
+	File_gendac_genleader_v1_hub_proto = out.File
+	file_gendac_genleader_v1_hub_proto_goTypes = nil
+	file_gendac_genleader_v1_hub_proto_depIdxs = nil
 }

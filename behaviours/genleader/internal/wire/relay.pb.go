@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: relay.proto
+// source: gendac/genleader/v1/relay.proto
 
 package wire
 
@@ -72,11 +72,11 @@ func (x Relay_Verb) String() string {
 }
 
 func (Relay_Verb) Descriptor() protoreflect.EnumDescriptor {
-	return file_relay_proto_enumTypes[0].Descriptor()
+	return file_gendac_genleader_v1_relay_proto_enumTypes[0].Descriptor()
 }
 
 func (Relay_Verb) Type() protoreflect.EnumType {
-	return &file_relay_proto_enumTypes[0]
+	return &file_gendac_genleader_v1_relay_proto_enumTypes[0]
 }
 
 func (x Relay_Verb) Number() protoreflect.EnumNumber {
@@ -85,7 +85,7 @@ func (x Relay_Verb) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Relay_Verb.Descriptor instead.
 func (Relay_Verb) EnumDescriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{0, 0}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{0, 0}
 }
 
 // Relay is what a member without a replica asks of a group's leader. Relayed answers it.
@@ -104,7 +104,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_relay_proto_msgTypes[0]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -116,7 +116,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[0]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -129,7 +129,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{0}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Relay) GetGroup() []byte {
@@ -196,7 +196,7 @@ type Relayed struct {
 
 func (x *Relayed) Reset() {
 	*x = Relayed{}
-	mi := &file_relay_proto_msgTypes[1]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -208,7 +208,7 @@ func (x *Relayed) String() string {
 func (*Relayed) ProtoMessage() {}
 
 func (x *Relayed) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[1]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -221,7 +221,7 @@ func (x *Relayed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relayed.ProtoReflect.Descriptor instead.
 func (*Relayed) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{1}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Relayed) GetLeads() bool {
@@ -285,7 +285,7 @@ type Failure struct {
 
 func (x *Failure) Reset() {
 	*x = Failure{}
-	mi := &file_relay_proto_msgTypes[2]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -297,7 +297,7 @@ func (x *Failure) String() string {
 func (*Failure) ProtoMessage() {}
 
 func (x *Failure) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[2]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -310,7 +310,7 @@ func (x *Failure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failure.ProtoReflect.Descriptor instead.
 func (*Failure) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{2}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Failure) GetText() []byte {
@@ -343,7 +343,7 @@ type Survey struct {
 
 func (x *Survey) Reset() {
 	*x = Survey{}
-	mi := &file_relay_proto_msgTypes[3]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -355,7 +355,7 @@ func (x *Survey) String() string {
 func (*Survey) ProtoMessage() {}
 
 func (x *Survey) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[3]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -368,7 +368,7 @@ func (x *Survey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Survey.ProtoReflect.Descriptor instead.
 func (*Survey) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{3}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{3}
 }
 
 type Replicas struct {
@@ -380,7 +380,7 @@ type Replicas struct {
 
 func (x *Replicas) Reset() {
 	*x = Replicas{}
-	mi := &file_relay_proto_msgTypes[4]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -392,7 +392,7 @@ func (x *Replicas) String() string {
 func (*Replicas) ProtoMessage() {}
 
 func (x *Replicas) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[4]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -405,7 +405,7 @@ func (x *Replicas) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replicas.ProtoReflect.Descriptor instead.
 func (*Replicas) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{4}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Replicas) GetReplicas() []*Replica {
@@ -435,7 +435,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_relay_proto_msgTypes[5]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -447,7 +447,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_proto_msgTypes[5]
+	mi := &file_gendac_genleader_v1_relay_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -460,7 +460,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_relay_proto_rawDescGZIP(), []int{5}
+	return file_gendac_genleader_v1_relay_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Replica) GetGroup() []byte {
@@ -547,12 +547,11 @@ func (x *Replica) GetStarting() bool {
 	return false
 }
 
-var File_relay_proto protoreflect.FileDescriptor
+var File_gendac_genleader_v1_relay_proto protoreflect.FileDescriptor
 
-const file_relay_proto_rawDesc = "" +
+const file_gendac_genleader_v1_relay_proto_rawDesc = "" +
 	"\n" +
-	"\vrelay.proto\x12\x13gendac.genleader.v1\x1a\n" +
-	"wire.proto\"\xd7\x02\n" +
+	"\x1fgendac/genleader/v1/relay.proto\x12\x13gendac.genleader.v1\x1a\x1egendac/genleader/v1/wire.proto\"\xd7\x02\n" +
 	"\x05Relay\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\fR\x05group\x123\n" +
 	"\x04verb\x18\x02 \x01(\x0e2\x1f.gendac.genleader.v1.Relay.VerbR\x04verb\x125\n" +
@@ -604,20 +603,20 @@ const file_relay_proto_rawDesc = "" +
 	"\bstarting\x18\f \x01(\bR\bstartingB=Z;github.com/gendac/gendac/behaviours/genleader/internal/wireb\x06proto3"
 
 var (
-	file_relay_proto_rawDescOnce sync.Once
-	file_relay_proto_rawDescData []byte
+	file_gendac_genleader_v1_relay_proto_rawDescOnce sync.Once
+	file_gendac_genleader_v1_relay_proto_rawDescData []byte
 )
 
-func file_relay_proto_rawDescGZIP() []byte {
-	file_relay_proto_rawDescOnce.Do(func() {
-		file_relay_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_relay_proto_rawDesc), len(file_relay_proto_rawDesc)))
+func file_gendac_genleader_v1_relay_proto_rawDescGZIP() []byte {
+	file_gendac_genleader_v1_relay_proto_rawDescOnce.Do(func() {
+		file_gendac_genleader_v1_relay_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_genleader_v1_relay_proto_rawDesc), len(file_gendac_genleader_v1_relay_proto_rawDesc)))
 	})
-	return file_relay_proto_rawDescData
+	return file_gendac_genleader_v1_relay_proto_rawDescData
 }
 
-var file_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
-var file_relay_proto_goTypes = []any{
+var file_gendac_genleader_v1_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_gendac_genleader_v1_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_gendac_genleader_v1_relay_proto_goTypes = []any{
 	(Relay_Verb)(0),  // 0: gendac.genleader.v1.Relay.Verb
 	(*Relay)(nil),    // 1: gendac.genleader.v1.Relay
 	(*Relayed)(nil),  // 2: gendac.genleader.v1.Relayed
@@ -627,7 +626,7 @@ var file_relay_proto_goTypes = []any{
 	(*Replica)(nil),  // 6: gendac.genleader.v1.Replica
 	(*Identity)(nil), // 7: gendac.genleader.v1.Identity
 }
-var file_relay_proto_depIdxs = []int32{
+var file_gendac_genleader_v1_relay_proto_depIdxs = []int32{
 	0, // 0: gendac.genleader.v1.Relay.verb:type_name -> gendac.genleader.v1.Relay.Verb
 	7, // 1: gendac.genleader.v1.Relay.caller:type_name -> gendac.genleader.v1.Identity
 	3, // 2: gendac.genleader.v1.Relayed.failure:type_name -> gendac.genleader.v1.Failure
@@ -639,29 +638,29 @@ var file_relay_proto_depIdxs = []int32{
 	0, // [0:4] is the sub-list for field type_name
 }
 
-func init() { file_relay_proto_init() }
-func file_relay_proto_init() {
-	if File_relay_proto != nil {
+func init() { file_gendac_genleader_v1_relay_proto_init() }
+func file_gendac_genleader_v1_relay_proto_init() {
+	if File_gendac_genleader_v1_relay_proto != nil {
 		return
 	}
-	file_wire_proto_init()
-	file_relay_proto_msgTypes[2].OneofWrappers = []any{}
+	file_gendac_genleader_v1_wire_proto_init()
+	file_gendac_genleader_v1_relay_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_relay_proto_rawDesc), len(file_relay_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_genleader_v1_relay_proto_rawDesc), len(file_gendac_genleader_v1_relay_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_relay_proto_goTypes,
-		DependencyIndexes: file_relay_proto_depIdxs,
-		EnumInfos:         file_relay_proto_enumTypes,
-		MessageInfos:      file_relay_proto_msgTypes,
+		GoTypes:           file_gendac_genleader_v1_relay_proto_goTypes,
+		DependencyIndexes: file_gendac_genleader_v1_relay_proto_depIdxs,
+		EnumInfos:         file_gendac_genleader_v1_relay_proto_enumTypes,
+		MessageInfos:      file_gendac_genleader_v1_relay_proto_msgTypes,
 	}.Build()
-	File_relay_proto = out.File
-	file_relay_proto_goTypes = nil
-	file_relay_proto_depIdxs = nil
+	File_gendac_genleader_v1_relay_proto = out.File
+	file_gendac_genleader_v1_relay_proto_goTypes = nil
+	file_gendac_genleader_v1_relay_proto_depIdxs = nil
 }

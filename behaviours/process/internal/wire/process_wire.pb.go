@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: process_wire.proto
+// source: gendac/process/wire/v1/process_wire.proto
 
 package wire
 
@@ -46,7 +46,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_process_wire_proto_msgTypes[0]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -58,7 +58,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[0]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -71,7 +71,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{0}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Frame) GetWhat() isFrame_What {
@@ -262,7 +262,7 @@ type Ref struct {
 
 func (x *Ref) Reset() {
 	*x = Ref{}
-	mi := &file_process_wire_proto_msgTypes[1]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -274,7 +274,7 @@ func (x *Ref) String() string {
 func (*Ref) ProtoMessage() {}
 
 func (x *Ref) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[1]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -287,7 +287,7 @@ func (x *Ref) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ref.ProtoReflect.Descriptor instead.
 func (*Ref) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{1}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Ref) GetIncarnation() uint64 {
@@ -316,7 +316,7 @@ type Payload struct {
 
 func (x *Payload) Reset() {
 	*x = Payload{}
-	mi := &file_process_wire_proto_msgTypes[2]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -328,7 +328,7 @@ func (x *Payload) String() string {
 func (*Payload) ProtoMessage() {}
 
 func (x *Payload) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[2]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -341,7 +341,7 @@ func (x *Payload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Payload.ProtoReflect.Descriptor instead.
 func (*Payload) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{2}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Payload) GetValue() *anypb.Any {
@@ -372,7 +372,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_process_wire_proto_msgTypes[3]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -384,7 +384,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[3]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -397,7 +397,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{3}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Ask) GetRef() *Ref {
@@ -439,7 +439,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_process_wire_proto_msgTypes[4]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -451,7 +451,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[4]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -464,7 +464,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{4}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Answer) GetRef() *Ref {
@@ -501,7 +501,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_process_wire_proto_msgTypes[5]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -513,7 +513,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[5]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -526,7 +526,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{5}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Watch) GetRef() *Ref {
@@ -559,7 +559,7 @@ type Unwatch struct {
 
 func (x *Unwatch) Reset() {
 	*x = Unwatch{}
-	mi := &file_process_wire_proto_msgTypes[6]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -571,7 +571,7 @@ func (x *Unwatch) String() string {
 func (*Unwatch) ProtoMessage() {}
 
 func (x *Unwatch) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[6]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -584,7 +584,7 @@ func (x *Unwatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unwatch.ProtoReflect.Descriptor instead.
 func (*Unwatch) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{6}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Unwatch) GetRef() *Ref {
@@ -607,7 +607,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_process_wire_proto_msgTypes[7]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -619,7 +619,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[7]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -632,7 +632,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{7}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Ended) GetRef() *Ref {
@@ -667,7 +667,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_process_wire_proto_msgTypes[8]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -679,7 +679,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[8]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -692,7 +692,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{8}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Seen) GetRef() *Ref {
@@ -721,7 +721,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_process_wire_proto_msgTypes[9]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -733,7 +733,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[9]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -746,7 +746,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{9}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Link) GetRef() *Ref {
@@ -780,7 +780,7 @@ type Unlink struct {
 
 func (x *Unlink) Reset() {
 	*x = Unlink{}
-	mi := &file_process_wire_proto_msgTypes[10]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +792,7 @@ func (x *Unlink) String() string {
 func (*Unlink) ProtoMessage() {}
 
 func (x *Unlink) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[10]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -805,7 +805,7 @@ func (x *Unlink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unlink.ProtoReflect.Descriptor instead.
 func (*Unlink) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{10}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Unlink) GetRef() *Ref {
@@ -828,7 +828,7 @@ type Exited struct {
 
 func (x *Exited) Reset() {
 	*x = Exited{}
-	mi := &file_process_wire_proto_msgTypes[11]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -840,7 +840,7 @@ func (x *Exited) String() string {
 func (*Exited) ProtoMessage() {}
 
 func (x *Exited) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[11]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -853,7 +853,7 @@ func (x *Exited) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exited.ProtoReflect.Descriptor instead.
 func (*Exited) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{11}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Exited) GetRef() *Ref {
@@ -901,7 +901,7 @@ type Info struct {
 
 func (x *Info) Reset() {
 	*x = Info{}
-	mi := &file_process_wire_proto_msgTypes[12]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -913,7 +913,7 @@ func (x *Info) String() string {
 func (*Info) ProtoMessage() {}
 
 func (x *Info) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[12]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -926,7 +926,7 @@ func (x *Info) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Info.ProtoReflect.Descriptor instead.
 func (*Info) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{12}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Info) GetId() string {
@@ -1041,7 +1041,7 @@ type Note struct {
 
 func (x *Note) Reset() {
 	*x = Note{}
-	mi := &file_process_wire_proto_msgTypes[13]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1053,7 +1053,7 @@ func (x *Note) String() string {
 func (*Note) ProtoMessage() {}
 
 func (x *Note) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[13]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1066,7 +1066,7 @@ func (x *Note) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Note.ProtoReflect.Descriptor instead.
 func (*Note) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{13}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Note) GetTo() string {
@@ -1137,7 +1137,7 @@ type Stranger struct {
 
 func (x *Stranger) Reset() {
 	*x = Stranger{}
-	mi := &file_process_wire_proto_msgTypes[14]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1149,7 +1149,7 @@ func (x *Stranger) String() string {
 func (*Stranger) ProtoMessage() {}
 
 func (x *Stranger) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[14]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1162,7 +1162,7 @@ func (x *Stranger) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stranger.ProtoReflect.Descriptor instead.
 func (*Stranger) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{14}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Stranger) GetAddress() string {
@@ -1202,7 +1202,7 @@ type Failure struct {
 
 func (x *Failure) Reset() {
 	*x = Failure{}
-	mi := &file_process_wire_proto_msgTypes[15]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1214,7 +1214,7 @@ func (x *Failure) String() string {
 func (*Failure) ProtoMessage() {}
 
 func (x *Failure) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[15]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1227,7 +1227,7 @@ func (x *Failure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failure.ProtoReflect.Descriptor instead.
 func (*Failure) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{15}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Failure) GetText() string {
@@ -1270,7 +1270,7 @@ type Exit struct {
 
 func (x *Exit) Reset() {
 	*x = Exit{}
-	mi := &file_process_wire_proto_msgTypes[16]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1282,7 +1282,7 @@ func (x *Exit) String() string {
 func (*Exit) ProtoMessage() {}
 
 func (x *Exit) ProtoReflect() protoreflect.Message {
-	mi := &file_process_wire_proto_msgTypes[16]
+	mi := &file_gendac_process_wire_v1_process_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1295,7 +1295,7 @@ func (x *Exit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exit.ProtoReflect.Descriptor instead.
 func (*Exit) Descriptor() ([]byte, []int) {
-	return file_process_wire_proto_rawDescGZIP(), []int{16}
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Exit) GetAddress() string {
@@ -1326,11 +1326,11 @@ func (x *Exit) GetReason() *Failure {
 	return nil
 }
 
-var File_process_wire_proto protoreflect.FileDescriptor
+var File_gendac_process_wire_v1_process_wire_proto protoreflect.FileDescriptor
 
-const file_process_wire_proto_rawDesc = "" +
+const file_gendac_process_wire_v1_process_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x12process_wire.proto\x12\x16gendac.process.wire.v1\x1a\x19google/protobuf/any.proto\"\xcb\x04\n" +
+	")gendac/process/wire/v1/process_wire.proto\x12\x16gendac.process.wire.v1\x1a\x19google/protobuf/any.proto\"\xcb\x04\n" +
 	"\x05Frame\x12/\n" +
 	"\x03ask\x18\x01 \x01(\v2\x1b.gendac.process.wire.v1.AskH\x00R\x03ask\x128\n" +
 	"\x06answer\x18\x02 \x01(\v2\x1e.gendac.process.wire.v1.AnswerH\x00R\x06answer\x125\n" +
@@ -1428,19 +1428,19 @@ const file_process_wire_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\v2\x1f.gendac.process.wire.v1.FailureR\x06reasonB;Z9github.com/gendac/gendac/behaviours/process/internal/wireb\x06proto3"
 
 var (
-	file_process_wire_proto_rawDescOnce sync.Once
-	file_process_wire_proto_rawDescData []byte
+	file_gendac_process_wire_v1_process_wire_proto_rawDescOnce sync.Once
+	file_gendac_process_wire_v1_process_wire_proto_rawDescData []byte
 )
 
-func file_process_wire_proto_rawDescGZIP() []byte {
-	file_process_wire_proto_rawDescOnce.Do(func() {
-		file_process_wire_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_process_wire_proto_rawDesc), len(file_process_wire_proto_rawDesc)))
+func file_gendac_process_wire_v1_process_wire_proto_rawDescGZIP() []byte {
+	file_gendac_process_wire_v1_process_wire_proto_rawDescOnce.Do(func() {
+		file_gendac_process_wire_v1_process_wire_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_gendac_process_wire_v1_process_wire_proto_rawDesc), len(file_gendac_process_wire_v1_process_wire_proto_rawDesc)))
 	})
-	return file_process_wire_proto_rawDescData
+	return file_gendac_process_wire_v1_process_wire_proto_rawDescData
 }
 
-var file_process_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
-var file_process_wire_proto_goTypes = []any{
+var file_gendac_process_wire_v1_process_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_gendac_process_wire_v1_process_wire_proto_goTypes = []any{
 	(*Frame)(nil),     // 0: gendac.process.wire.v1.Frame
 	(*Ref)(nil),       // 1: gendac.process.wire.v1.Ref
 	(*Payload)(nil),   // 2: gendac.process.wire.v1.Payload
@@ -1461,7 +1461,7 @@ var file_process_wire_proto_goTypes = []any{
 	nil,               // 17: gendac.process.wire.v1.Note.HeaderEntry
 	(*anypb.Any)(nil), // 18: google.protobuf.Any
 }
-var file_process_wire_proto_depIdxs = []int32{
+var file_gendac_process_wire_v1_process_wire_proto_depIdxs = []int32{
 	3,  // 0: gendac.process.wire.v1.Frame.ask:type_name -> gendac.process.wire.v1.Ask
 	4,  // 1: gendac.process.wire.v1.Frame.answer:type_name -> gendac.process.wire.v1.Answer
 	5,  // 2: gendac.process.wire.v1.Frame.watch:type_name -> gendac.process.wire.v1.Watch
@@ -1501,12 +1501,12 @@ var file_process_wire_proto_depIdxs = []int32{
 	0,  // [0:32] is the sub-list for field type_name
 }
 
-func init() { file_process_wire_proto_init() }
-func file_process_wire_proto_init() {
-	if File_process_wire_proto != nil {
+func init() { file_gendac_process_wire_v1_process_wire_proto_init() }
+func file_gendac_process_wire_v1_process_wire_proto_init() {
+	if File_gendac_process_wire_v1_process_wire_proto != nil {
 		return
 	}
-	file_process_wire_proto_msgTypes[0].OneofWrappers = []any{
+	file_gendac_process_wire_v1_process_wire_proto_msgTypes[0].OneofWrappers = []any{
 		(*Frame_Ask)(nil),
 		(*Frame_Answer)(nil),
 		(*Frame_Watch)(nil),
@@ -1523,17 +1523,17 @@ func file_process_wire_proto_init() {
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_process_wire_proto_rawDesc), len(file_process_wire_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_process_wire_v1_process_wire_proto_rawDesc), len(file_gendac_process_wire_v1_process_wire_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
-		GoTypes:           file_process_wire_proto_goTypes,
-		DependencyIndexes: file_process_wire_proto_depIdxs,
-		MessageInfos:      file_process_wire_proto_msgTypes,
+		GoTypes:           file_gendac_process_wire_v1_process_wire_proto_goTypes,
+		DependencyIndexes: file_gendac_process_wire_v1_process_wire_proto_depIdxs,
+		MessageInfos:      file_gendac_process_wire_v1_process_wire_proto_msgTypes,
 	}.Build()
-	File_process_wire_proto = out.File
-	file_process_wire_proto_goTypes = nil
-	file_process_wire_proto_depIdxs = nil
+	File_gendac_process_wire_v1_process_wire_proto = out.File
+	file_gendac_process_wire_v1_process_wire_proto_goTypes = nil
+	file_gendac_process_wire_v1_process_wire_proto_depIdxs = nil
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"

@@ -3,7 +3,7 @@ package rollout
 import (
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A Complaint is the alarm calls-failing or store-failing of another member.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // Calls are the recent outcomes of a group's calls and messages on one member.

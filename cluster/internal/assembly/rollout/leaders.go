@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A leader behaviour has no unit to move. Its canary is the lead: the first voter of a revision takes it, and answers for what the callers

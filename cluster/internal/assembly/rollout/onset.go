@@ -3,7 +3,7 @@ package rollout
 import (
 	"slices"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // A file is applied when all members carry it, and a platform starts them all only if the first passes its trial. So until then a process

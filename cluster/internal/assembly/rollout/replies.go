@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

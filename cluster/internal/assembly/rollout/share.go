@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 )
 
 // The first process of a rollout takes a canary of every group, and the last one finds all units placed. Groups that do not rebalance by

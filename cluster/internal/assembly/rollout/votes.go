@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/gendac/gendac/cluster/store"
+	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
 // Seniority sorts the candidates of a cluster without servers by the starts of their processes, the oldest first, and reports whether

@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/gendac/gendac/bench/rig/membertest"
 	"github.com/gendac/gendac/cluster/internal/nodecmd/local"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/member/membertest"
 )
 
 func TestADirectoryIsADiscovery(t *testing.T) {

@@ -18,11 +18,11 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/internal/archive"
-	"github.com/gendac/gendac/cluster/join"
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/join"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/store"
 	"github.com/gendac/gendac/gdict"
 )
 

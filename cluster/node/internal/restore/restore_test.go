@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader/disk"
-	"github.com/gendac/gendac/cluster/internal/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/archive"
+	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
 func TestNumbersStartAboveAllThatCanHaveBeenGiven(t *testing.T) {
@@ -37,7 +37,7 @@ func TestNumbersStartAboveAllThatCanHaveBeenGiven(t *testing.T) {
 
 func TestAnInterruptedRestoreKeepsTheState(t *testing.T) {
 	quiet := func(string, int64, int64) {}
-	from, err := archive.Open(t.Context(), "../../../internal/archive/testdata/format-1.backup", quiet)
+	from, err := archive.Open(t.Context(), "../../../internal/storage/archive/testdata/format-1.backup", quiet)
 	if err != nil {
 		t.Fatal(err)
 	}

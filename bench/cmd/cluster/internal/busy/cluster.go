@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/cluster/porttest"
+	"github.com/gendac/gendac/bench/rig/porttest"
 )
 
 var (

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/cluster/member/consul/consultest"
+	"github.com/gendac/gendac/bench/rig/consultest"
 )
 
 // A run is one row on a cluster of its own.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/gendac/gendac/cluster/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 )
 
 const typesDir = "types"

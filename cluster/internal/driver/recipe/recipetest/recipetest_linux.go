@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/internal/driver"
-	"github.com/gendac/gendac/cluster/porttest"
 	"github.com/gendac/gendac/cluster/spec"
 )
 

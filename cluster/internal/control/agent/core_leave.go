@@ -1,0 +1,59 @@
+package agent
+
+import (
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// depart tells the leader that this member is about to leave, and serves on meanwhile: what is active here is handed over as
+// in a switchover.
+func (a *agent) depart(patience time.Duration) {
+	a.phase, a.patience = leaving, patience
+	if a.living == 0 {
+		return
+	}
+	a.outbox.putFirst(&a.leave, store.LeavingRecord(a.self))
+	a.detachAll()
+	a.do(hurry{leaving, patience})
+}
+
+func (a *agent) shutDown() {
+	a.phase = stopping
+	a.leave.over = true // if it has not got through it does not matter any more
+	for _, i := range a.instances {
+		if i.alive {
+			a.do(shutDown{i.name})
+		}
+	}
+	a.do(hurry{stopping, a.patience})
+}
+
+// giveUp ends a phase whose time is over, unless it has ended by itself.
+func (a *agent) giveUp(ev giveUp) {
+	switch {
+	case ev.during != a.phase:
+	case ev.during == leaving:
+		a.shutDown()
+	case ev.lingers:
+		a.do(hurry{ev.during, tellPatience})
+	default:
+		a.finish()
+	}
+}
+
+// finish ends it. Nobody needs to have heard the last reports, but what still runs makes another end of it.
+func (a *agent) finish() {
+	if a.phase == stopped {
+		return
+	}
+	a.phase = stopped
+	var left []model.Instance
+	for _, i := range a.instances {
+		if i.alive {
+			left = append(left, i.name)
+		}
+	}
+	a.do(quit{left})
+}

@@ -1,0 +1,133 @@
+package page
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
+	"github.com/gendac/gendac/cluster/internal/shell"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// A verb is an order, under the name that it has on the command line.
+type verb struct {
+	what      model.Asked
+	arguments string // the parameters that it takes, in their order on the command line; one in brackets may be missing
+	effect    string
+}
+
+var verbs = map[string]verb{
+	"switchover": {model.Move, "unit", "The active stops gracefully, and its standby takes over."},
+	"move":       {model.Move, "unit member", "The active stops gracefully, and this member takes over."},
+	"restart":    {model.Restart, "unit", "The active stops, and starts again where it is."},
+	"halt":       {model.Halt, "unit", "The unit stops everywhere until you cancel this order."},
+	"lock":       {model.Lock, "unit", "Only a loss or a failure moves the unit until you cancel this order."},
+	"clear":      {model.Clear, "unit", "The cluster forgets where the unit has failed, and may try it there again."},
+	"unpermit":   {model.Bar, "unit member", "The unit leaves this member, and stays away until you cancel this order."},
+	"block":      {model.Block, "member", "Everything leaves this member, and it gets nothing until you cancel this order."},
+	"pause":      {model.Pause, "[unit]", "No unit gets a new member until you cancel this order. Standbys still take over."},
+	"rebalance":  {model.Rebalance, "[unit]", "Actives and standbys move until they are spread evenly over the members."},
+	"cancel":     {model.NothingAsked, "wish", "The order ends. What it has done stays done."},
+}
+
+// An action is an order that the visitor has yet to confirm.
+type action struct {
+	Command, Effect string
+	Forecast        *forecast
+	wish            model.Wish
+}
+
+// loadAction shows an order and what would follow. Only a POST gives it.
+func loadAction(ctx context.Context, v *visit) (any, error) {
+	a, err := actionOf(v.Query)
+	if err != nil {
+		return nil, err
+	}
+	if v.Posted {
+		if err := a.give(ctx, v); err != nil {
+			return a, err
+		}
+		return redirect(fmt.Sprintf("overview?wish=%d", a.wish.ID)), nil
+	}
+	if a.wish.What == model.NothingAsked {
+		return a, a.describeCancelled(ctx, v)
+	}
+	a.wish.By = v.Client.By
+	a.Forecast, err = v.foresee(ctx, admin.Status{Leader: v.Group.Leader}, admin.Supposition{Wishes: []model.Wish{a.wish}})
+	if err == nil && a.wish.What == model.Halt { // it raises no alarm, because it is wanted
+		a.Forecast.Tone, a.Forecast.Summary = "bad", a.wish.Unit.String()+" stops."
+	}
+	return a, err
+}
+
+// actionOf reads an order. The wish has only what the command line shows.
+func actionOf(q url.Values) (a *action, err error) {
+	verb, known := verbs[q.Get("do")]
+	if !known {
+		return nil, fmt.Errorf("%w: do: %q: the page has no such order", admin.ErrBadRequest, q.Get("do"))
+	}
+	a = &action{Command: "gendac " + q.Get("do"), Effect: verb.effect, wish: model.Wish{What: verb.what}}
+	for argument := range strings.FieldsSeq(verb.arguments) {
+		name := strings.Trim(argument, "[]")
+		value := q.Get(name)
+		switch {
+		case value == "" && name != argument:
+			continue
+		case name == "unit":
+			a.wish.Unit, err = unitNamed(value)
+		case name == "member":
+			a.wish.Member = value
+		default:
+			a.wish.ID, err = strconv.ParseUint(value, 10, 64)
+		}
+		if err != nil || value == "" {
+			return nil, fmt.Errorf("%w: %s: %q: this order needs a %s", admin.ErrBadRequest, name, value, name)
+		}
+		a.Command += " " + shell.Quote(value)
+	}
+	return a, nil
+}
+
+// describeCancelled says which order a number stands for.
+func (a *action) describeCancelled(ctx context.Context, v *visit) error {
+	all, err := v.Client.Controls().Wishes(ctx)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(all, func(w model.Wish) bool { return w.ID == a.wish.ID })
+	if i < 0 {
+		return fmt.Errorf("%w: %d", admin.ErrUnknownWish, a.wish.ID)
+	}
+	a.Effect = fmt.Sprintf("%s has ordered %q (%s). %s", all[i].By, all[i].Subject(), all[i].Why, a.Effect)
+	return nil
+}
+
+func (a *action) give(ctx context.Context, v *visit) error {
+	c, err := v.reasoned()
+	if err != nil {
+		return err
+	}
+	if a.wish.What == model.NothingAsked {
+		return c.Controls().Withdraw(ctx, a.wish.ID, c.By)
+	}
+	if v.Q("do") == "switchover" {
+		a.wish, err = wishes.Switchover(ctx, c, a.wish.Unit.String())
+		return err
+	}
+	a.wish, err = c.Controls().Ask(ctx, a.wish)
+	return err
+}
+
+// reasoned returns a client that gives the reason of the form.
+func (v *visit) reasoned() (admin.Client, error) {
+	c := v.Client
+	if c.Why = strings.TrimSpace(v.Q("reason")); c.Why == "" {
+		return c, fmt.Errorf("%w: reason: say why, for those who read the audit", admin.ErrBadRequest)
+	}
+	return c, nil
+}

@@ -1,0 +1,222 @@
+package page
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/internal/shell"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
+)
+
+// A forecast is the planner's answer with a summary. Its lists are cut to a page.
+type forecast struct {
+	admin.Outlook
+	Tone, Summary string
+	MoreAlarms    int
+}
+
+// foresee asks the planner, unless there is no leader.
+func (v *visit) foresee(ctx context.Context, s admin.Status, what admin.Supposition) (*forecast, error) {
+	gone := slices.Concat(what.Lost, what.Killed)
+	if s.Leader == "" {
+		return &forecast{Tone: "warn", Summary: "Nobody can tell while there is no leader."}, nil
+	}
+	o, err := v.Client.Specifications().Foresee(ctx, what)
+	if err != nil {
+		return nil, err
+	}
+	if why, lost := o.NoMajority(); lost {
+		return &forecast{Tone: "bad", Summary: "Everything stops without a majority: " + why + "."}, nil
+	}
+	f := summarize(o)
+	if slices.Contains(gone, s.Leader) {
+		f.Summary += " The others elect a leader first."
+	}
+	if len(gone) == 0 && f.Tone == "good" {
+		f.Tone = "plain" // an order that stops a unit, or that is refused, raises no alarm
+	}
+	return f, nil
+}
+
+// survival says which losses the cluster survives, now or by a specification; nothing without a leader.
+func (v *visit) survival(ctx context.Context, s admin.Status, next *spec.Spec) ([]admin.Survival, error) {
+	if s.Leader == "" {
+		return nil, nil
+	}
+	o, err := v.Client.Specifications().Foresee(ctx, admin.Supposition{Spec: next, Survival: true})
+	return o.Survival, err
+}
+
+// ifLost foresees the loss of a member's machine; nothing if the member is not up.
+func (v *visit) ifLost(ctx context.Context, s admin.Status, member string) (*forecast, error) {
+	if !isUp(s, member) {
+		return nil, nil
+	}
+	return v.foresee(ctx, s, admin.Supposition{Lost: []string{member}})
+}
+
+func isUp(s admin.Status, member string) bool {
+	return slices.ContainsFunc(s.Members, func(m admin.Member) bool { return m.Name == member && m.State == model.Up.String() && !m.Unlisted })
+}
+
+func summarize(o admin.Outlook) *forecast {
+	f := &forecast{Outlook: o, Tone: "good", Summary: moves(o)}
+	nowhere, alone := map[model.Unit]bool{}, 0
+	for _, a := range o.Alarms {
+		switch {
+		case a.UnitDown():
+			nowhere[a.Unit] = true
+		case a.Name == planner.RedundancyLost:
+			alone++
+		default:
+			f.Tone = "warn"
+		}
+	}
+	if alone > 0 {
+		f.Summary += " " + plural.Of(alone, "unit") + " would lack a standby."
+	}
+	if len(nowhere) > 0 {
+		f.Tone, f.Summary = "bad", plural.Of(len(nowhere), "unit")+" would have no active member. "+f.Summary
+	}
+	if !o.Rest {
+		f.Summary += fmt.Sprintf(" Changes go on for more than %v.", admin.Ahead)
+	}
+	f.Moved, f.Steps, f.Alarms = cut(f.Moved, &f.MoreMoved), cut(f.Steps, &f.MoreSteps), cut(f.Alarms, &f.MoreAlarms)
+	return f
+}
+
+// moves says in one sentence what moves, and how long it waits for that.
+func moves(o admin.Outlook) string {
+	if len(o.Moved) == 0 {
+		return "No unit moves."
+	}
+	longest := time.Duration(0)
+	for _, m := range o.Moved {
+		longest = max(longest, m.Lasted)
+	}
+	when := "at once"
+	if longest > 0 {
+		when = "after " + span(longest)
+	}
+	switch first := o.Moved[0]; {
+	case o.MoreMoved > 0: // the API has not told how long the others wait
+		return fmt.Sprintf("%d units move.", len(o.Moved)+o.MoreMoved)
+	case len(o.Moved) > 1:
+		return fmt.Sprintf("%d units move, the last one %s.", len(o.Moved), when)
+	default:
+		return fmt.Sprintf("%v starts on %s %s.", first.Unit, first.To.Name, when)
+	}
+}
+
+// cut leaves a page of a list, and adds to more how many it has left out.
+func cut[T any](all []T, more *int) []T {
+	*more += max(0, len(all)-pageRows)
+	return all[:min(pageRows, len(all))]
+}
+
+type plan struct {
+	Members  []admin.Member
+	Text     string // the specification in the form
+	Version  uint64 // from which the text was made
+	Command  string
+	Changes  []spec.Change
+	Forecast *forecast
+	Survival []admin.Survival // as the cluster is
+	GivesUp  []admin.Survival // by the changes
+}
+
+// loadPlan returns the form with its errors, too: a mistake must not cost the visitor the text.
+func loadPlan(ctx context.Context, v *visit) (any, error) {
+	p := &plan{Text: v.Q("spec"), Command: "gendac plan"}
+	o, err := v.Client.Overview(ctx, admin.Selection{})
+	if err != nil {
+		return p, err
+	}
+	p.Members = o.Status.Members
+	what := admin.Supposition{Lost: v.Query["down"], Killed: v.Query["kill"]}
+	if what.Spec, err = p.read(ctx, v); err != nil {
+		return p, err
+	}
+	if v.Posted && v.Query.Has("apply") && what.Spec != nil {
+		if err := p.apply(ctx, v, what.Spec); err != nil {
+			return p, err
+		}
+		return redirect("history"), nil
+	}
+	if p.Survival, err = v.survival(ctx, o.Status, nil); err != nil {
+		return p, err
+	}
+	if what.Spec != nil {
+		then, err := v.survival(ctx, o.Status, what.Spec)
+		if err != nil {
+			return p, err
+		}
+		p.GivesUp = admin.GivenUp(p.Survival, then)
+	}
+	for _, member := range v.Query["block"] {
+		what.Wishes = append(what.Wishes, model.Wish{What: model.Block, Member: member, By: v.Client.By})
+	}
+	for _, event := range []string{"down", "kill", "block"} {
+		for _, member := range v.Query[event] {
+			p.Command += " --if " + shell.Quote(event+" "+member)
+		}
+	}
+	if what.Spec != nil {
+		p.Command += " -f FILE"
+	}
+	if len(what.Lost)+len(what.Killed)+len(what.Wishes) > 0 || what.Spec != nil {
+		p.Forecast, err = v.foresee(ctx, o.Status, what)
+	}
+	return p, err
+}
+
+// read returns the specification of the form if it differs from the cluster's. An empty or unedited form gets the cluster's.
+func (p *plan) read(ctx context.Context, v *visit) (*spec.Spec, error) {
+	version, current, err := v.Client.Specifications().Version(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	if strings.TrimSpace(p.Text) == "" || p.unedited(ctx, v) {
+		text, err := current.YAML()
+		p.Text, p.Version = string(text), version.Number
+		return nil, err
+	}
+	if p.Version, err = strconv.ParseUint(v.Q("expect"), 10, 64); err != nil {
+		return nil, fmt.Errorf("%w: expect: %q: want the number of a version", admin.ErrBadRequest, v.Q("expect"))
+	}
+	next, err := spec.Parse([]byte(p.Text))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
+	if p.Changes = spec.Compare(current, next); len(p.Changes) == 0 {
+		return nil, nil
+	}
+	return next, nil
+}
+
+// unedited says whether the form still has the version that it was filled with. The cluster may have a later one by now.
+func (p *plan) unedited(ctx context.Context, v *visit) bool {
+	number, badNumber := strconv.ParseUint(v.Q("expect"), 10, 64)
+	given, badText := spec.Parse([]byte(p.Text))
+	if badNumber != nil || badText != nil {
+		return false
+	}
+	_, filled, err := v.Client.Specifications().Version(ctx, number)
+	return err == nil && len(spec.Compare(filled, given)) == 0
+}
+
+func (p *plan) apply(ctx context.Context, v *visit, next *spec.Spec) error {
+	c, err := v.reasoned()
+	if err == nil {
+		_, err = c.Specifications().Apply(ctx, next, admin.ApplyOptions{Expect: p.Version, StopRemoved: v.Query.Has("stop-removed")})
+	}
+	return err
+}
