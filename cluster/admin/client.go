@@ -136,10 +136,10 @@ func (c Client) failed(err, lost error) error {
 	case said == nil || !said.IsRemote() && said.Unwrap() != nil:
 		return c.unanswered(err, lost)
 	case said.Code() == connect.CodeUnimplemented && len(said.Details()) == 0:
-		return (&Refusal{Text: said.Message() + ": the member may run an older release", Code: "not_found"}).withStatus()
+		return &Refusal{Text: said.Message() + ": the member may run an older release", Code: "not_found"}
 	}
 	if code := codeIn(said); code != "" {
-		return (&Refusal{Text: said.Message(), Code: code}).withStatus()
+		return &Refusal{Text: said.Message(), Code: code}
 	}
 	if _, bad := url.Parse("http://" + strings.TrimPrefix(c.Addr, TLSPrefix)); bad != nil && !strings.HasPrefix(c.Addr, UnixPrefix) {
 		return fmt.Errorf("%w: address %q: %w", ErrBadRequest, c.Addr, rootCause(bad))

@@ -65,11 +65,11 @@ func (a *controlAPI) Why(ctx context.Context, r *adminv1.WhyRequest) (*adminv1.E
 }
 
 // Wishes implements the procedure of that name.
-func (a *controlAPI) Wishes(ctx context.Context, r *adminv1.WishesRequest) (*adminv1.WishesResponse, error) {
+func (a *controlAPI) Wishes(ctx context.Context, _ *adminv1.WishesRequest) (*adminv1.WishesResponse, error) {
 	wishes, err := a.backend.Controls().Wishes(ctx)
 	all := &adminv1.WishesResponse{}
 	for _, w := range wishes {
-		all.Wishes = append(all.Wishes, listedWishOut(w, r.GetAllKinds()))
+		all.Wishes = append(all.Wishes, wishOut(w))
 	}
 	return all, err
 }

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -39,7 +38,11 @@ func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*admi
 	if !can {
 		return nil, connect.Errorf(connect.CodeUnimplemented, "this member cannot show entities")
 	}
-	key, e, err := findEntity(ctx, b, r)
+	key := string(r.GetKey())
+	if r.KeyText != nil {
+		key = keyOfText(r.GetKeyText())
+	}
+	e, err := b.Entity(ctx, r.GetGroup(), key)
 	if err != nil {
 		return nil, err
 	}
@@ -59,37 +62,6 @@ func (a *entitiesAPI) Show(ctx context.Context, r *adminv1.EntityRequest) (*admi
 		out.Pending = append(out.Pending, shown)
 	}
 	return out, nil
-}
-
-// findEntity returns the key that a request means. Release 0.4 took the field "key" of JSON for base64, so such a key is tried second.
-func findEntity(ctx context.Context, b entitiesBackend, r *adminv1.EntityRequest) (key string, e Entity, err error) {
-	key = string(r.GetKey())
-	if r.KeyText != nil {
-		key = keyOfText(r.GetKeyText())
-	}
-	e, err = b.Entity(ctx, r.GetGroup(), key)
-	decoded, isBase64 := fromBase64(r.GetKeyText())
-	if !isBase64 || e.exists() {
-		return key, e, err
-	}
-	if other, otherErr := b.Entity(ctx, r.GetGroup(), decoded); otherErr == nil && e.Problem == "" && other.exists() {
-		return decoded, other, nil
-	}
-	return key, e, err
-}
-
-func (e Entity) exists() bool {
-	return e.Live || e.Version != 0 || len(e.Machine) > 0 || len(e.Pending) > 0
-}
-
-// fromBase64 takes the four forms that protobuf's JSON does, unless the last character has bits that no encoder sets.
-func fromBase64(text string) (string, bool) {
-	for _, form := range []*base64.Encoding{base64.StdEncoding, base64.URLEncoding, base64.RawStdEncoding, base64.RawURLEncoding} {
-		if decoded, err := form.Strict().DecodeString(text); err == nil {
-			return string(decoded), text != ""
-		}
-	}
-	return "", false
 }
 
 // KeyText returns a key as the API writes it: as it is, or in Go's double quotes if it is not UTF-8 or begins with such a quote.

@@ -75,11 +75,8 @@ func (c Client) replyOfCall(answer *http.Response) ([]byte, error) {
 	if json.Unmarshal(body, &refused) != nil || refused.Code == "" { // a proxy may have passed the call on
 		return nil, fmt.Errorf("%w: %s: %w: %s", ErrUncertain, c.Addr, ErrBadReply, answer.Status)
 	}
-	switch {
-	case refused.Text == "":
+	if refused.Text == "" {
 		refused.Text = refused.Unwrap().Error()
-	case refused.Code == CodeOf(ErrNotFound):
-		refused.Text = c.Addr + " takes no calls of entities: the member may run an older release"
 	}
-	return nil, refused.withStatus()
+	return nil, &refused
 }

@@ -165,7 +165,7 @@ func TestACallerMayCallAndNothingElse(t *testing.T) {
 		byCertificate, byToken := far.client(t, access.String()), far.client(t, "")
 		mayUse := map[string]bool{"/v1/call/g/k/T": access != Viewer}
 		if access == Caller {
-			mayUse["/v1/status"], mayUse["/v1/events"], mayUse["/v1/dict/entry?key=a"], mayUse[UIPath] = false, false, false, false
+			mayUse["/v1/events"], mayUse[UIPath] = false, false
 			for procedure := range leastAccess {
 				mayUse[rpcPath+procedure] = false
 			}
@@ -254,9 +254,9 @@ func TestCallsBeyondTheBoundAreNotDone(t *testing.T) {
 }
 
 func TestShowTakesAKeyAsText(t *testing.T) {
-	b := &callee{stored: map[string]string{"ann": "1", "jy": "2", "abcd": "3", "i\xb7\x1d": "4", "\xff": "5"}}
+	b := &callee{stored: map[string]string{"ann": "1", "abcd": "3", "i\xb7\x1d": "4", "\xff": "5"}}
 	for key, want := range map[string]string{
-		`"key":"ann"`: "1", `"key":"YW5u"`: "1", `"key":"ank="`: "2", `"key_base64":"YW5u"`: "1",
+		`"key":"ann"`: "1", `"key":"YW5u"`: "", `"key_base64":"YW5u"`: "1",
 		`"key":"abcd"`: "3", `"key":"\"\\xff\""`: "5", `"key":"bob"`: "",
 	} {
 		_, body := request(t, b, "POST", rpcPath+"Entities/Show", `{"group":"g",`+key+`}`)
@@ -265,7 +265,7 @@ func TestShowTakesAKeyAsText(t *testing.T) {
 		}
 	}
 	if e, err := (Client{Addr: open(t, "127.0.0.1:0", b).Addr()}).Entity(t.Context(), "g", "\xff"); err != nil || string(e.State) != "5" {
-		t.Errorf("in protobuf, as release 0.4 asks: %v, %v", e, err)
+		t.Errorf("in protobuf: %v, %v", e, err)
 	}
 }
 

@@ -249,9 +249,6 @@ type Refusal struct {
 	Text string `json:"message"` // one line for people
 	// Reason is the code that process.RegisterError has given to the error with which an entity has rejected a call, if it has one.
 	Reason string `json:"reason,omitempty"`
-
-	// Deprecated: Use Code. Status is the HTTP status of that code.
-	Status int `json:"-"`
 }
 
 // Error returns the member's own words.

@@ -30,7 +30,7 @@ type Outlook struct {
 	// MoreSteps and MoreMoved count the entries beyond MostForeseen, which a Client does not receive.
 	MoreSteps int `json:"more_steps,omitempty"`
 	MoreMoved int `json:"more_moved,omitempty"`
-	// Survival has each value of a failure-domain label, and then each member that is up, if it was asked for. Release 0.3 gives none.
+	// Survival has each value of a failure-domain label, and then each member that is up, if it was asked for.
 	Survival []Survival `json:"survival,omitempty"`
 }
 

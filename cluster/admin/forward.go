@@ -27,7 +27,7 @@ type letter struct {
 	Query  string `json:"query,omitempty"`
 	Type   string `json:"type,omitempty"`
 	Body   []byte `json:"body,omitempty"`
-	Access Access `json:"access,omitempty"` // of the caller; zero from members of earlier releases
+	Access Access `json:"access,omitempty"` // the caller's access
 }
 
 // forwardedKey has the access of the caller in the context of a forwarded question.
@@ -38,7 +38,7 @@ type reply struct {
 	Status int    `json:"status"`
 	Type   string `json:"type"`
 	Body   []byte `json:"body"`
-	Query  bool   `json:"query,omitempty"` // it has read the query, which members of earlier releases ignore
+	Query  bool   `json:"query,omitempty"` // always true: without it, a member of 0.8 distrusts the answer to ?lag=
 }
 
 // forwarding passes requests for other members on to them.
@@ -82,9 +82,6 @@ func forward(r *http.Request, backend Backend, member string) (answer reply, err
 	if err := json.Unmarshal(text, &answer); err != nil || answer.Status < http.StatusOK {
 		return answer, fmt.Errorf("%w: %s has sent no answer of this API", ErrSilent, member)
 	}
-	if answer.Status == http.StatusOK && !answer.Query && strings.HasPrefix(r.URL.Path, "/standby/") && r.URL.Query().Get("lag") != "" {
-		return answer, fmt.Errorf("%w: its lag is unknown: %s runs an earlier release", ErrNotHeld, member)
-	}
 	return answer, nil
 }
 
@@ -102,7 +99,7 @@ func Forwarded(backend Backend) func(ctx context.Context, question []byte) ([]by
 		if err := json.Unmarshal(question, &l); err != nil || !canForward(l.Path) {
 			return nil, fmt.Errorf("%w: it is no question that members forward", ErrBadRequest)
 		}
-		ctx = context.WithValue(ctx, forwardedKey{}, cmp.Or(l.Access, needs(l.Path)))
+		ctx = context.WithValue(ctx, forwardedKey{}, l.Access)
 		r, err := http.NewRequestWithContext(ctx, l.Method, "http://localhost/", bytes.NewReader(l.Body))
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadRequest, err)

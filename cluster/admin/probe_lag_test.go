@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"strings"
 	"testing"
 
@@ -10,10 +9,7 @@ import (
 )
 
 // A follower stands by for the unit "late", 7 s behind, and for any other with an unknown lag. It is also the member that it forwards to.
-type follower struct {
-	fake
-	outdated bool // the other member is of a release that drops the query
-}
+type follower struct{ fake }
 
 func (f *follower) Name() string { return "a1" }
 
@@ -25,9 +21,6 @@ func (f *follower) Role(unit string, role app.Role) (Held, error) {
 }
 
 func (f *follower) Forward(ctx context.Context, _ string, question []byte) ([]byte, error) {
-	if f.outdated {
-		return json.Marshal(map[string]any{"status": 200, "type": "application/json", "body": []byte("{}")})
-	}
 	return Forwarded(f)(ctx, question)
 }
 
@@ -45,6 +38,4 @@ func TestAnUnknownLagIsTooMuch(t *testing.T) {
 		ask(&follower{}, member, "/standby/late?lag=6s", 503, "it is 7s behind")
 		ask(&follower{}, member, "/standby/late?lag=6", 400, "bad_request")
 	}
-	ask(&follower{outdated: true}, "b1", "/standby/late", 200, "")
-	ask(&follower{outdated: true}, "b1", "/standby/late?lag=1h", 503, "b1 runs an earlier release")
 }

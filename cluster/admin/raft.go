@@ -40,9 +40,6 @@ type RaftGroup struct {
 
 	Members  []RaftMember `json:"members"`  // by name, the one that answers among them
 	Problems []string     `json:"problems"` // one line each; empty if there are none
-
-	// Deprecated: Use Hibernating.
-	Resting bool `json:"resting"`
 }
 
 // A RaftTimer is a pending timer of a RaftGroup.

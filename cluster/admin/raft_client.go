@@ -87,7 +87,7 @@ func raftGroupIn(g *adminv1.RaftGroup) RaftGroup {
 			Next: m.GetNext(), Inflight: int(m.GetInflight()), Leased: m.GetLeased(),
 		})
 	}
-	return in.withDeprecated()
+	return in
 }
 
 // agoOut is how many milliseconds ago something was as it travels; never is absent.

@@ -246,7 +246,7 @@ func newHandler(ending context.Context, backend Backend, g gate) http.Handler {
 	if g.ui != nil {
 		mux.Handle(UIPath, visited(g.ui, backend, api))
 	}
-	return withOldRoutes(api, backend, g)
+	return api
 }
 
 func refuse(w http.ResponseWriter, err error) {

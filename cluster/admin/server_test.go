@@ -190,7 +190,7 @@ func TestCloseCutsWhatDoesNotFinish(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	if _, err := conn.Write([]byte("GET /v1/status HTTP/1.1\r\nHo")); err != nil {
+	if _, err := conn.Write([]byte("GET /readyz HTTP/1.1\r\nHo")); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

@@ -19,7 +19,6 @@ import (
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/model"
@@ -283,7 +282,7 @@ func TestAThinMemberOpensNoDictionary(t *testing.T) {
 	}))
 }
 
-func TestThinMembersAreRefusedBesideAnOlderServer(t *testing.T) {
+func TestAThinProcessOfATypeThatIsNotThinIsRefused(t *testing.T) {
 	passes(t, strings.Replace(thinShop, "web: {open: true, thin: true}", "web: {open: true}", 1), "", atRest(func(c *Cluster) error {
 		ctx, leader := context.Background(), c.run.leader()
 		petition := func(openType string) string {
@@ -293,14 +292,6 @@ func TestThinMembersAreRefusedBesideAnOlderServer(t *testing.T) {
 		}
 		if answer := petition("web"); !strings.Contains(answer, "apply the file first") {
 			return fmt.Errorf("a thin process of a type that is not thin: %s", answer)
-		}
-		said := deep.Copy(leader.core.Records().View().Members[model.Member(c.named("server2").self)])
-		said.Program.Features = slices.DeleteFunc(said.Program.Features, func(name string) bool { return name == feature.Thin })
-		if err := store.Write(ctx, leader.core.OwnDict(), []store.Record{store.SelfRecord(said)})[0].Err; err != nil {
-			return err
-		}
-		if answer := petition("worker"); !strings.Contains(answer, "an older release runs on server2") {
-			return fmt.Errorf("a thin process beside an older server: %s", answer)
 		}
 		return nil
 	}))

@@ -430,7 +430,7 @@ func TestAReplicaThatDiffersStopsServingUntilItIsEmptied(t *testing.T) {
 	}, Leaders(three))
 }
 
-func TestAVoterThatIsEndingIsNotTakenForAnOlderRelease(t *testing.T) {
+func TestAVoterThatIsEndingDoesNotCountAsServing(t *testing.T) {
 	inScene(t, serversAndOne, func(s scene) {
 		s.wants(s.losses("server2"), noLosses)
 		s.named("server1").core.Groups.Close()

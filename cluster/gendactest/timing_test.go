@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/control/store"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 // ledFromOutside is the pair on m2 and m3, while m1 leads.
@@ -121,30 +119,6 @@ func TestApplyChangesTheTimingWhileAMemberIsDown(t *testing.T) {
 			return nil
 		})).startedOnce(t)
 	}
-}
-
-// A member of an older release runs by its file, and says so in its record.
-func TestTheTimingCoversAMemberOfAnOlderRelease(t *testing.T) {
-	passes(t, pair, "", once(t, afterFaults, func(ctx context.Context, c *Cluster) error {
-		m := c.named("m3")
-		said := m.core.Records().View().Members[model.Member(m.self)]
-		for _, step := range [][2]string{
-			{"election 500ms, lease 10s, start_after 13s, clock_margin 2s", "1s 13s"},
-			{"election 500ms, lease 600ms, start_after 800ms, clock_margin 120ms", "600ms 1.3s"},
-			{"", "1s 1.3s"},
-		} {
-			said.Timing = step[0]
-			record := store.SelfRecord(said)
-			if _, err := m.core.OwnDict().Store(ctx, record.Key, []byte(record.Value)); err != nil {
-				return err
-			}
-			time.Sleep(100 * time.Millisecond)
-			if got := m.core.Group().CurrentTiming(); fmt.Sprint(got.Lease, got.StartAfter) != step[1] {
-				return fmt.Errorf("beside %q the timing is %v, want %s", step[0], got, step[1])
-			}
-		}
-		return nil
-	})).startedOnce(t)
 }
 
 func TestApplyRefusesAnElectionTimeThatKeepsNoLeader(t *testing.T) {

@@ -1,10 +1,7 @@
 package gendactest
 
 import (
-	"context"
-
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 )
 
@@ -20,13 +17,4 @@ func (t transport) SendAlarms(to string, report []byte) error {
 		peer.core.HearAlarms(report)
 	}
 	return nil
-}
-
-// AskAlarms implements assembly.AlarmCarrier.
-func (t transport) AskAlarms(_ context.Context, member string) ([]admin.Alarm, error) {
-	peer := t.from.run.net.reachable(t.from, member)
-	if peer == nil {
-		return nil, process.ErrNodeDown
-	}
-	return peer.core.Findings(), nil
 }

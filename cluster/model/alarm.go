@@ -32,7 +32,6 @@ const (
 	AlarmFewSpares       = "few-spares"
 	AlarmOutdated        = "outdated"
 	AlarmFenceFailed     = "fence-failed"
-	AlarmTimingDiffers   = "timing-differs"
 	AlarmNotPreferred    = "not-preferred"
 	AlarmMisplaced       = "misplaced"
 	AlarmHeld            = "held"
@@ -141,7 +140,6 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},
 	{Name: AlarmOutdated, Severity: Warning, Passing: true},
 	{Name: AlarmFenceFailed, Severity: Warning, Passing: true, Remedy: "try the command by hand on the member that leads, and correct it"},
-	{Name: AlarmTimingDiffers, Severity: Warning, Passing: true},
 	{Name: AlarmNotPreferred, Severity: Notice, Remedy: "fix the failure there, and then run: gendac clear UNIT"},
 	{Name: AlarmMisplaced, Severity: Notice, Remedy: "correct the placement function of the program"},
 	{Name: AlarmHeld, Severity: Notice, Remedy: "wait; for the reason: gendac wishes"},

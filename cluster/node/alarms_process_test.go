@@ -74,9 +74,6 @@ func TestEveryKindOfAlarmReachesStatusPageMetricAndAlert(t *testing.T) {
 	}
 	firesShippedRules(t, scraped)
 
-	if told, err := admin.AlarmsAt(amply(t), backend{w1}, "a1"); err != nil || !slices.Contains(admin.Texts(told), model.AlarmRecordUnreadable+": raised for a test") {
-		t.Errorf("the overview of a1 has %v, %v", told, err)
-	}
 	isOver.Store(true)
 	c.eventually("they end on w1", func() bool { return !isShown() })
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/internal/control/feature"
 )
 
 // StartMigration answers Migrations/Start of the admin API.
@@ -30,9 +29,6 @@ func (b backend) StartMigration(ctx context.Context, m entity.Move) (entity.Move
 				m.Groups = append(m.Groups, g.Name)
 			}
 		}
-	}
-	if err := feature.Require(ctx, b.core.Records(), feature.Migration); err != nil {
-		return entity.MoveStatus{}, err
 	}
 	for _, group := range m.Groups {
 		first, known := b.core.FirstOrder(group)

@@ -90,7 +90,7 @@ func TestAWipedFounderRejoinsDespiteBootstrap(t *testing.T) {
 	if e, _ := w1.Dict().Find("apples"); string(e.Value) != "3" {
 		t.Errorf("w1 has %q apples", e.Value)
 	}
-	if !strings.Contains(f.logs.String(), "remove --bootstrap") {
+	if !strings.Contains(f.logs.String(), "remove Config.Bootstrap") {
 		t.Error("w1 has not said that its flag should go")
 	}
 }

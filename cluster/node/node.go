@@ -158,7 +158,7 @@ func (n *Node) assemble() error {
 	}
 	n.cfg.Logger.Info("state kept", slog.String("directory", cmp.Or(n.cfg.DataDir, "none: in memory")))
 	lease := func() time.Duration { return n.core.Specification().Spec.Timing.Lease.Std() }
-	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard, lease}), n}); err != nil {
+	if err := n.core.Connect(alarming{n.surveying(links{n.remoting, n.guard, lease})}); err != nil {
 		return err
 	}
 	process.GateOf(n.system).Protect(lease)

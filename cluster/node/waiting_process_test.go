@@ -22,7 +22,7 @@ func TestAWorkerThatFindsNobodySaysWhomItHasAsked(t *testing.T) {
 	if alarms := w.Status().Alarms; !strings.HasPrefix(alarms[0], "waits for admission") {
 		t.Errorf("the reason does not come first: %q", alarms)
 	}
-	if !strings.Contains(f.logs.String(), "--bootstrap is ignored") {
+	if !strings.Contains(f.logs.String(), "Config.Bootstrap is ignored") {
 		t.Error("the log does not say that a worker founds nothing")
 	}
 }

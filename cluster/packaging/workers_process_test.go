@@ -15,17 +15,20 @@ import (
 )
 
 // replacesItsWorker runs a server and a worker, and replaces the worker by one of another revision. These containers have no Consul, so
-// --bootstrap and --join take its place.
+// gendac bootstrap and --join take its place.
 func replacesItsWorker(t *testing.T, network int, containerOf func(openType, name, ip string) container) {
 	t.Helper()
-	start := func(i int, openType, how string) *space {
+	start := func(i int, openType string, flags ...string) *space {
 		c := containerOf(openType, fmt.Sprintf("w%d", i), address(network, i))
-		c.args = slices.Concat(c.args, []string{"--discovery=static", how})
+		c.args = slices.Concat(c.args, []string{"--discovery=static"}, flags)
 		s := c.unpack(t, "")()
+		if openType == "server" {
+			s.await("has founded the cluster", "gendac", "bootstrap")
+		}
 		s.await("ready", "gendac", "ready", "--proven")
 		return s
 	}
-	server, join := start(0, "server", "--bootstrap"), "--join="+address(network, 0)+":7100"
+	server, join := start(0, "server"), "--join="+address(network, 0)+":7100"
 	old := start(1, "worker", join)
 	awaitActive(server, "w1")
 	start(2, "worker", join)

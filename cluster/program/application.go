@@ -124,8 +124,6 @@ func (l limits) derives(timeout time.Duration) bool {
 	return timeout == l.stopTimeout() || timeout == former.stopTimeout()
 }
 
-func (l limits) hadCheckIn07() bool { return l.isPlain && l.hangAfter == 0 && !l.holds }
-
 // rules returns the fields of the application in the specification.
 func (l limits) rules() string {
 	fields := []string{fmt.Sprintf("stop_timeout: %v", l.stopTimeout())}
@@ -137,7 +135,7 @@ func (l limits) rules() string {
 	}
 	if l.hangAfter > 0 { // three checks in a row take two intervals and a timeout
 		fields = append(fields, fmt.Sprintf("check: {interval: %v, timeout: %v}", l.hangAfter*2/5, l.hangAfter/5))
-	} else if l.asOf07 && l.hadCheckIn07() {
+	} else if hadCheck := l.isPlain && l.hangAfter == 0 && !l.holds; l.asOf07 && hadCheck {
 		fields = append(fields, "check: {}")
 	}
 	return strings.Join(fields, ", ")

@@ -87,7 +87,7 @@ func (p Program) derive(cluster string, isDevelopment bool) (nodecmd.Derived, er
 	if isDevelopment {
 		p = p.inDevelopment()
 	}
-	s, err := parse(p.derived(cmp.Or(cluster, p.Cluster)), p.edit())
+	s, err := parse(p.derived(cmp.Or(cluster, p.Cluster)), p.Edit)
 	return nodecmd.Derived{Spec: s, MayReplace: p.mayReplaceFounded, LenientIfNew: p.leavesTiming()}, err
 }
 
@@ -99,7 +99,7 @@ func (p Program) print(cmd *cobra.Command) error {
 		p = p.inDevelopment()
 	}
 	text := p.derived(cmp.Or(cmd.Flag("cluster").Value.String(), p.Cluster))
-	s, err := parse(text, p.edit())
+	s, err := parse(text, p.Edit)
 	if err == nil && p.Edit != nil {
 		text, err = s.YAML()
 	}

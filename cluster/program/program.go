@@ -121,7 +121,7 @@ func (p Program) Registry() app.Registry {
 }
 
 // Spec returns the specification that is derived from the program, as --print-spec prints it.
-func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster), p.edit()) }
+func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster), p.Edit) }
 
 // Config calls Setup, and returns what the program contributes to a member: its specification, applications and leader behaviours. It is
 // for a main function of your own, which adds the member's Type and addresses, and calls node.Start. It panics as Main does.

@@ -22,21 +22,13 @@ groups: [{name: a, run: [a, b, c], standby: 1, rebalance_after: never}]`))
 	}
 }
 
-func TestEditFindsTheCheckOf07(t *testing.T) {
+func TestAnEditedSpecificationOf07IsReplaced(t *testing.T) {
 	plain := func() app.App { return nil }
-	p := withGroups(Pair("changed", plain).With(App("replaced", plain), App("untouched", plain)))
+	p := withGroups(Pair("changed", plain).With(App("untouched", plain)))
 	p.Edit = func(s *spec.Spec) {
-		s.Applications["changed"].Check.Failures *= 3
-		a := s.Applications["replaced"]
-		a.Check = &spec.Check{}
-		s.Applications["replaced"] = a
-	}
-	member, err := p.Config(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := member.Spec.Applications; got["changed"].Check.Failures != 9 || got["replaced"].Check == nil || got["untouched"].Check != nil {
-		t.Errorf("the applications are %+v", got)
+		a := s.Applications["changed"]
+		a.Check = &spec.Check{Failures: 9}
+		s.Applications["changed"] = a
 	}
 	former, err := parse(render(p.Cluster, asOf07(p.layouts())), p.Edit)
 	if err != nil {

@@ -27,7 +27,7 @@ func (p Program) mayReplace(current *spec.Spec) error {
 	}
 	plain := withDefaults(own, false)
 	for _, layouts := range []map[string]layout{own, plain, asOf07(own), asOf07(plain), withDefaults(own, true)} {
-		for _, edit := range []func(*spec.Spec){nil, p.edit()} {
+		for _, edit := range []func(*spec.Spec){nil, p.Edit} {
 			if former, err := parse(render(current.Cluster, layouts), edit); err == nil && onlyAdds(former, current) {
 				return nil
 			}
@@ -38,7 +38,7 @@ func (p Program) mayReplace(current *spec.Spec) error {
 }
 
 func (p Program) editAdds(group string) bool {
-	s, err := parse(p.derived("any"), p.edit())
+	s, err := parse(p.derived("any"), p.Edit)
 	return err == nil && slices.ContainsFunc(s.Groups, func(g spec.Group) bool { return g.Name == group })
 }
 

@@ -15,7 +15,7 @@ func (p Program) leavesTiming() bool {
 	}
 	var chosen spec.Timing
 	_, _ = parse(p.derived("any"), func(s *spec.Spec) { // whoever needs the specification reports its error
-		p.edit()(s)
+		p.Edit(s)
 		chosen = s.Timing
 	})
 	chosen.Settle = 0
@@ -32,8 +32,8 @@ func (p Program) mayReplaceFounded(current *spec.Spec) error {
 		return err
 	case p.leavesTiming():
 		if _, err := parse(p.derived(current.Cluster), func(s *spec.Spec) {
-			if edit := p.edit(); edit != nil {
-				edit(s)
+			if p.Edit != nil {
+				p.Edit(s)
 			}
 			s.Timing = current.Timing
 		}); err != nil {

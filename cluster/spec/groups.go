@@ -110,7 +110,7 @@ func (c *groupCheck) group(g *Group) error {
 	if err := checkDuration("min_healthy", g.minHealthy()); err != nil {
 		return err
 	}
-	optsOut := g.RebalanceAfter == Never && len(c.MemberTypes) > 0 // elsewhere members of 0.3 may run, which would refuse it
+	optsOut := g.RebalanceAfter == Never && len(c.MemberTypes) > 0 // a member of 0.8 refuses it without member types
 	if err := checkDuration("rebalance_after", g.RebalanceAfter); err != nil && !optsOut {
 		return err
 	}

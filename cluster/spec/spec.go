@@ -43,8 +43,7 @@ type Timing struct {
 	Settle Duration `yaml:"settle,omitempty" json:"settle,omitempty"`
 }
 
-// OfLeases are the durations that all members have to have in common, as text. They follow the specification,
-// except on older releases, which keep those that they were started with.
+// OfLeases are the durations that all members have to have in common, as text.
 func (t Timing) OfLeases() string {
 	return fmt.Sprintf("election %v, lease %v, start_after %v, clock_margin %v", t.Election, t.Lease, t.StartAfter, t.ClockMargin)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -71,15 +70,13 @@ func remainsText(r entity.Remains) string {
 	return text + " in the store " + r.Store
 }
 
-// printRemains says what the groups of entities leave that a change of the specification removes. A member of release 0.4 cannot tell.
+// printRemains says what the groups of entities leave that a change of the specification removes.
 func printRemains(ctx context.Context, c admin.Client, out io.Writer, changes []spec.Change) {
 	for _, change := range changes {
 		if change.Kind != "group" || !change.Removed() {
 			continue
 		}
 		switch left, err := c.Remains(ctx, change.Name); {
-		case errors.Is(err, admin.ErrNotFound):
-			return
 		case err != nil:
 			fmt.Fprintf(out, "group %s: what it leaves is not known: %v\n", change.Name, err)
 		case left.HasRun:

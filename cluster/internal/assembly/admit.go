@@ -173,7 +173,7 @@ func (n *Member) admit(ctx context.Context, term uint64, asked store.Admission) 
 			return nil, fmt.Errorf("%s has yet to admit itself", n.cfg.Name) // the group would give the founder's vote away, and drop it
 		}
 		if asked.Thin && was.Member != asked.Member { // one that runs already is not ended for it
-			if verdict = admission.JudgeThin(s, asked, unfitForThin(s, n.records, n.group.View().Voters)); verdict.Code != admission.Admitted {
+			if verdict = admission.JudgeThin(s, asked); verdict.Code != admission.Admitted {
 				return nil, nil
 			}
 		}

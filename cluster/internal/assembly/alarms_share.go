@@ -7,7 +7,6 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/alarmshare"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
-	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -20,10 +19,10 @@ func (n *Member) shareAlarms() {
 	if !can {
 		return
 	}
-	look := func() ([]admin.Alarm, []outcome.Sign, *store.View) {
+	look := func() ([]admin.Alarm, []outcome.Sign) {
 		records := n.records.View(model.Unit{}) // no unit has this name, so no orders are copied
 		f := n.findings(&records)
-		return f.Shared(), n.trial.signs(f.Entities), &records
+		return f.Shared(), n.trial.signs(f.Entities)
 	}
 	n.exchange.Run(n.ended, carrier, look, func() alarmshare.Peers {
 		return alarmshare.Peers{Specification: n.Specification(), Leader: n.group.View().Leader.Name}

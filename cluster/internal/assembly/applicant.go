@@ -92,7 +92,7 @@ func (n *Member) seekAdmission() {
 	defer cancel()
 	if open := n.cfg.Open; open.Bootstrap {
 		if reason := ineligible(n.cfg.Own.Spec, open.Type); reason != "" {
-			n.cfg.Logger.Warn("--bootstrap is ignored", slog.String("reason", reason))
+			n.cfg.Logger.Warn("Config.Bootstrap is ignored", slog.String("reason", reason))
 		}
 	}
 	var latest admission.Code
@@ -151,7 +151,7 @@ func (n *Member) isAdmitted(ctx context.Context) bool {
 		a.led = time.Now()
 		mayFoundAgain := n.cfg.Open.Bootstrap && n.cfg.Open.Arbiter == nil // Consul and the directory for development are arbiters
 		if a.joined.CompareAndSwap(nil, new(a.led)) && mayFoundAgain {
-			n.cfg.Logger.Warn("remove --bootstrap (Bootstrap in Go): the cluster exists, and without its state this member could found a second one")
+			n.cfg.Logger.Warn("remove Config.Bootstrap: the cluster exists, and without its state this member could found a second one")
 		}
 		if a.told.Load() != nil && n.UpToDate(ctx, petitionWithin) {
 			a.told.Store(nil)

@@ -36,7 +36,7 @@ func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	if err := c.node.thin.rollCall(ctx, gdict.DefaultTimeout); err != nil {
 		return w, err
 	}
-	if err := feature.Require(ctx, c.node.records, featuresOf(w, c.node.records.View(model.Unit{}).Membership.Alarms)...); err != nil {
+	if err := feature.Require(ctx, c.node.records, feature.OfWish(w)...); err != nil {
 		return w, err
 	}
 	w, err := store.Ask(ctx, c.node.dict, w)

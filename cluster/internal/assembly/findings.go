@@ -23,7 +23,8 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 	f := fitness.Facts{
 		Self: n.cfg.Name, Specification: s, Records: records, View: view, ProblemSince: n.onsets.group.since(),
 		Discovery: *n.Found(), DiscoverySince: n.onsets.discovery.since(), Entities: entity.Stats(n.cfg.System),
-		Rivals: n.roster.survey.alarms(view.Bootstrapped, now), Loops: n.restarts.Loops(n.epochOf, now), Host: n.cfg.Hooks.Alarms(),
+		Rivals: n.roster.survey.alarms(view.Bootstrapped, now), Older: n.older.alarms(),
+		Loops: n.restarts.Loops(n.epochOf, now), Host: n.cfg.Hooks.Alarms(),
 		Trial: n.trial.alarms(s, records, view.Phase == genleader.Leading),
 	}
 	f.Loops = append(f.Loops, fitness.HangAlarms(appctrl.Hangs(n.cfg.System))...)

@@ -168,7 +168,6 @@ func (n *Member) describe(ctx context.Context, name string, group *genleader.Gro
 	}
 	d.Role, d.Leader, d.Term = roleOf(in.Phase), in.Leader.Name, in.Term
 	d.Commit, d.Applied, d.Last, d.Snapshot = in.Commit, in.Applied, in.LastIndex, in.Snapshot
-	d.Resting = in.Hibernating //nolint:staticcheck // kept for older programs
 	d.LogEntries, d.LogBytes, d.Hibernating, d.Calls, d.Dropped = in.LogEntries, in.LogBytes, in.Hibernating, in.PendingCalls, in.Dropped
 	d.Lease = max(0, time.Until(in.LeaseUntil).Milliseconds())
 	d.LeaderHeard = since(in.LeaderHeard)

@@ -75,6 +75,7 @@ type Member struct {
 	onsets      onsets
 	arrival     arrival
 	roster      roster
+	older       olderPeers
 	applied     application
 	registrar   registrar
 	files       fileKeeper
@@ -134,6 +135,7 @@ func (n *Member) Watch() {
 	go n.watchTiming()
 	go n.watchEvents()
 	go n.watchPeers()
+	go n.watchOlder()
 	go watchStranded(n)
 	go n.shareAlarms()
 	go n.watchAdmitted()

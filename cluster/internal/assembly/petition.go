@@ -176,7 +176,7 @@ func (n *Member) petitionAt(ctx context.Context, addr string, request admission.
 	if err == nil {
 		n.overhear(answer)
 	}
-	return admission.Heard(request, answer), err
+	return answer, err
 }
 
 // contactsOf returns the addresses at which a member may be, each once. Those of join come first, and of those that discovery finds the oldest

@@ -13,7 +13,6 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
-	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/member"
@@ -227,7 +226,7 @@ pair/switch on b1 standby running
 `},
 		{"somebody votes whom the specification does not name", func(k *knowledge) {
 			k.view.Voters = append(k.view.Voters, genleader.Member{Name: "z9", Incarnation: 7})
-			k.records.Membership.Alarms, k.records.Membership.More = []model.Alarm{{Name: leader.TimingDiffers, Why: "x"}}, 3
+			k.records.Membership.Alarms, k.records.Membership.More = []model.Alarm{{Name: model.AlarmCrashLoop, Why: "x"}}, 3
 		}, `
 a1 up, votes
 b1 up, votes
@@ -236,7 +235,7 @@ z9 unknown, votes, unlisted
 pair on "a1" running
 pair/switch on a1 active running
 pair/switch on b1 standby running
-! timing-differs: x
+! crash-loop: x
 ! and 3 more alarms
 `},
 		{"a member that was removed is still about to leave, and another has left", func(k *knowledge) {

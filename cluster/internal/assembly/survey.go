@@ -38,7 +38,7 @@ type origin struct {
 	Bootstrapped time.Time `json:"bootstrapped,omitzero"` // tells clusters of one name apart; zero: not known
 	Version      uint64    `json:"version"`               // of the specification
 	Members      []string  `json:"members,omitempty"`     // of that version, in an answer to a member that has an earlier one
-	IsLed        bool      `json:"led,omitempty"`         // the sender has a leader; release 0.5 does not say
+	IsLed        bool      `json:"led,omitempty"`         // the sender has a leader
 
 	Time clustertime.Reading `json:"time,omitzero"` // only in an answer
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -230,15 +229,4 @@ func thinMembers(s *store.Specification) (thin []genleader.Member) {
 		}
 	}
 	return thin
-}
-
-// unfitForThin returns the members that may lead, and whose release is known to lack thin members.
-func unfitForThin(s *store.Specification, records *store.Cache, voters []genleader.Member) (names []string) {
-	view, candidates := records.View(model.Unit{}), s.Spec.Candidates()
-	for _, gap := range feature.Gaps(s.Spec, &view, []string{feature.Thin}) {
-		if !gap.Silent && (slices.Contains(candidates, gap.Member) || named(voters, gap.Member)) {
-			names = append(names, gap.Member)
-		}
-	}
-	return names
 }

@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -28,47 +26,23 @@ func (n *Member) watchTiming() {
 	news := make(chan struct{}, 1)
 	feed := n.records.Feed(store.OnlyMembers, func() { news <- struct{}{} }) // it rings once for all that waits
 	defer feed.Close()
-	deviating := map[model.Member]string{}
 	for {
 		select {
 		case <-news:
 		case <-n.ended:
 			return
 		}
-		for _, r := range feed.Take().Members {
-			if deviating[r.Member] = r.Timing; r.Timing == "" {
-				delete(deviating, r.Member)
-			}
-		}
+		feed.Take()
 		s := n.records.Specification()
 		if s == nil {
 			continue
 		}
 		t := groupTiming(s.Spec.Timing)
-		for _, own := range deviating {
-			t = covering(t, own)
-		}
 		if err := n.group.SetTiming(t); err != nil {
 			n.cfg.Logger.Error("the group keeps its timing", slog.Any("err", err))
 		}
 		n.Groups.Retime(t)
 	}
-}
-
-// covering makes a timing safe beside a member of an older release, which holds leases and waits for them as its own file
-// says: the shorter lease and the longer wait. Own is the text of spec.Timing.OfLeases.
-func covering(t genleader.Timing, own string) genleader.Timing {
-	for field := range strings.SplitSeq(own, ", ") {
-		name, value, _ := strings.Cut(field, " ")
-		switch d, err := time.ParseDuration(value); {
-		case err != nil:
-		case name == "lease" && d < t.Lease:
-			t.Lease, t.Heartbeat = d, min(t.Heartbeat, max(d/10, time.Millisecond))
-		case name == "start_after":
-			t.StartAfter = max(t.StartAfter, d)
-		}
-	}
-	return t
 }
 
 // checkElection refuses to shorten the election time so far that no leader could last: undoing that would need a leader.

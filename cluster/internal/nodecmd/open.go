@@ -11,7 +11,7 @@ type openFlags struct {
 	openType string
 	labels   map[string]string
 	capacity capacityFlag
-	found    bool
+	found    bool // the process may found the cluster; only the processes of one machine, for development, do
 }
 
 func (f *openFlags) register(cmd *cobra.Command) {
@@ -19,7 +19,6 @@ func (f *openFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&f.openType, "type", "", "an open type under member_types: the leader admits this process, which the file need not name")
 	flags.StringToStringVar(&f.labels, "label", nil, "NAME=VALUE: a label of this process, such as zone=a; with --type")
 	flags.Var(&f.capacity, "capacity", "NAME=AMOUNT that units may use, such as cpu=8 or mem=32Gi, rounded down to cores and GiB; with --type")
-	flags.BoolVar(&f.found, "bootstrap", false, "run \"gendac bootstrap\" instead: if this flag stays, the process can found a second cluster")
 }
 
 // named returns the flags with the name of the member, which only a process of an open type may leave out.
@@ -27,8 +26,8 @@ func (f nodeFlags) named() (_ nodeFlags, err error) {
 	switch open := f.open; {
 	case open.openType == "" && f.name == "":
 		err = usage(`node: required flag(s) "name" not set; a process of an open type has --type instead`)
-	case open.openType == "" && (len(open.labels) > 0 || len(open.capacity) > 0 || open.found):
-		err = usage("node: --label, --capacity and --bootstrap need --type; a named member has its labels and capacity in the specification")
+	case open.openType == "" && (len(open.labels) > 0 || len(open.capacity) > 0):
+		err = usage("node: --label and --capacity need --type; a named member has its labels and capacity in the specification")
 	case f.name == "":
 		f.name, err = node.DefaultName(f.bind)
 	}

@@ -71,7 +71,7 @@ func (f nodeFlags) forProgram(isGiven func(flag string) bool) (_ nodeFlags, err 
 }
 
 // placingFlags say that a process is not to find its name and its cluster by itself.
-var placingFlags = []string{"name", "bind", "advertise", "join", "bootstrap"}
+var placingFlags = []string{"name", "bind", "advertise", "join"}
 
 var consulOnlyFlags = []string{"consul", "consul-token-file", "consul-ca", "consul-cert", "consul-datacenter", "consul-namespace"}
 

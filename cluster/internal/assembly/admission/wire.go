@@ -32,7 +32,7 @@ type Answer struct {
 	// The asking process need ask no other meanwhile.
 	RetryAt string `json:"retry_at,omitempty"`
 
-	KnowsThin bool `json:"knows_thin,omitempty"` // the request was judged with its field Thin
+	KnowsThin bool `json:"knows_thin,omitempty"` // a thin process of 0.8 refuses its admission without this
 	Mandated  bool `json:"mandated,omitempty"`   // the process has no state, and "gendac bootstrap" is running for it
 }
 

@@ -5,5 +5,4 @@
 //     sends an empty report. A member without alarms sends nothing, unless it has an outcome.Sign for the gates of a release.
 //  2. A report counts for reportLasts. That ends the alarms of a member that has died, and those whose end was lost on the way.
 //  3. The leader passes a report on to the members that its sender has no link to.
-//  4. A member of an older release sends no reports. One other member asks it every reportEvery, and reports for it.
 package alarmshare

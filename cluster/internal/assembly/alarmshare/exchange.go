@@ -1,19 +1,15 @@
 package alarmshare
 
 import (
-	"context"
 	"encoding/json"
 	"maps"
 	"reflect"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/cluster/internal/control/store"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -26,8 +22,6 @@ const (
 type Carrier interface {
 	// SendAlarms hands a report to Exchange.Hear of a linked member. It does not block.
 	SendAlarms(to string, report []byte) error
-	// AskAlarms returns the findings of a member of an older release.
-	AskAlarms(ctx context.Context, member string) ([]admin.Alarm, error)
 }
 
 // An Exchange is one member's end of the reports. Its methods are safe for any goroutine.
@@ -42,10 +36,8 @@ type Peers struct {
 	Leader        string // empty: none
 }
 
-// Run reports a member's alarms until ended is closed. The function look returns them, its signs, and the records of the other members.
-func (e *Exchange) Run(ended <-chan struct{}, carrier Carrier, look func() ([]admin.Alarm, []outcome.Sign, *store.View), peers func() Peers) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
+// Run reports a member's alarms until ended is closed. The function look returns them, and its signs.
+func (e *Exchange) Run(ended <-chan struct{}, carrier Carrier, look func() ([]admin.Alarm, []outcome.Sign), peers func() Peers) {
 	tick := time.NewTicker(alarmsEvery)
 	defer tick.Stop()
 	var sent alarmReport
@@ -56,38 +48,20 @@ func (e *Exchange) Run(ended <-chan struct{}, carrier Carrier, look func() ([]ad
 			return
 		}
 		isDue := count%int(reportEvery/alarmsEvery) == 0
-		found, signs, records := look()
-		alarms, to := reportable(found), peers()
+		found, signs := look()
+		alarms := reportable(found)
 		hasChanged := !slices.Equal(alarms, sent.Alarms) || !reflect.DeepEqual(signs, sent.Signs)
 		if hasChanged || (isDue && len(alarms)+len(signs) > 0) {
 			sent = alarmReport{Member: e.Self, Alarms: alarms, Signs: signs}
-			e.report(carrier, sent, olderMembers(to.Specification, records), to)
-		}
-		if !isDue {
-			continue
-		}
-		if older := olderMembers(to.Specification, records); len(older) > 0 {
-			go e.pollOlder(ctx, carrier, older, peers)
+			e.report(carrier, sent, peers())
 		}
 	}
 }
 
-// olderMembers returns the members that are up and send no reports, each with the member that asks it. A thin member asks nobody,
-// because it need not have the records.
-func olderMembers(s *store.Specification, records *store.View) map[string]string {
-	reports := map[string]bool{}
-	for _, m := range records.Membership.Members {
-		if program := records.Members[m.Member].Program; program != nil && m.State == model.Up && !s.Admissions.ByName[m.Member.Name].Thin {
-			reports[m.Member.Name] = slices.Contains(program.Features, feature.AlarmReports)
-		}
-	}
-	return pollersOf(reports)
-}
-
-// report sends a report to all members that understand it.
-func (e *Exchange) report(carrier Carrier, r alarmReport, older map[string]string, peers Peers) {
+// report sends a report to all other members.
+func (e *Exchange) report(carrier Carrier, r alarmReport, peers Peers) {
 	send := func(to string, frame []byte) {
-		if _, isOlder := older[to]; !isOlder && to != e.Self && carrier.SendAlarms(to, frame) != nil {
+		if to != e.Self && carrier.SendAlarms(to, frame) != nil {
 			r.Unreached = append(r.Unreached, to)
 		}
 	}
@@ -112,32 +86,6 @@ func (r alarmReport) encode() []byte {
 		frame, _ = json.Marshal(r)
 	}
 	return frame
-}
-
-// pollOlder reports for the members of older releases that are this member's share.
-func (e *Exchange) pollOlder(ctx context.Context, carrier Carrier, older map[string]string, peers func() Peers) {
-	ctx, cancel := context.WithTimeout(ctx, reportEvery)
-	defer cancel()
-	hasAlarms := map[string]bool{}
-	for _, a := range e.heard.current(time.Now()) {
-		hasAlarms[a.Member] = true
-	}
-	var asked sync.WaitGroup
-	for name, poller := range older {
-		if poller != e.Self {
-			continue
-		}
-		asked.Go(func() {
-			alarms, err := carrier.AskAlarms(ctx, name)
-			if err != nil || (len(alarms) == 0 && !hasAlarms[name]) { // without an answer, its last report expires
-				return
-			}
-			r := alarmReport{Member: name, Alarms: reportable(alarms)}
-			e.heard.note(r, time.Now())
-			e.report(carrier, r, older, peers())
-		})
-	}
-	asked.Wait()
 }
 
 // Hear takes a report about a member, and passes it on where its sender asks for that, unless carrier is nil. It does not block.

@@ -145,23 +145,3 @@ func nameSome(members []string) string {
 	}
 	return strings.Join(members, ", ")
 }
-
-// pollersOf assigns each member that sends no reports to one that does, if there is one. The argument says which members send them.
-func pollersOf(reports map[string]bool) map[string]string {
-	var reporting, silent []string
-	for _, name := range slices.Sorted(maps.Keys(reports)) {
-		if reports[name] {
-			reporting = append(reporting, name)
-		} else {
-			silent = append(silent, name)
-		}
-	}
-	pollers := map[string]string{}
-	for i, name := range silent {
-		pollers[name] = ""
-		if len(reporting) > 0 {
-			pollers[name] = reporting[i%len(reporting)]
-		}
-	}
-	return pollers
-}

@@ -2,7 +2,6 @@ package alarmshare
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -52,12 +51,5 @@ func TestAReportIsBoundedAndExpires(t *testing.T) {
 	}
 	if got := heard.current(now.Add(reportLasts)); len(got) > 0 || len(heard.byMember) > 0 {
 		t.Errorf("%d alarms outlast their report", len(got))
-	}
-}
-
-func TestEachOlderMemberHasOnePoller(t *testing.T) {
-	got := pollersOf(map[string]bool{"a": false, "b": true, "c": false, "d": true, "e": false})
-	if want := map[string]string{"a": "b", "c": "d", "e": "b"}; !maps.Equal(got, want) {
-		t.Error(got)
 	}
 }

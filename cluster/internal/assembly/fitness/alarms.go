@@ -24,6 +24,7 @@ type Facts struct {
 	Groups         map[string]Group // the program's Raft groups, by name
 
 	Rivals  []admin.Alarm // about members of a second cluster
+	Older   []admin.Alarm // about members of a release before 0.8
 	Cuts    []admin.Alarm // about running members that cannot be reached
 	Quorums []admin.Alarm // from Quorums.Alarms, on the leader
 	Loops   []admin.Alarm // the results of Restarts.Loops and HangAlarms
@@ -36,7 +37,7 @@ type Facts struct {
 // Findings returns the alarms that arise on the member.
 func (f Facts) Findings() []admin.Alarm {
 	found := slices.Concat(
-		f.Rivals, f.Cuts, f.Loops, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial,
+		f.Rivals, f.Older, f.Cuts, f.Loops, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial,
 		entityAlarms(f.Entities), groupAlarms(f.Groups), f.Quorums, unreadableAlarms(f.Self, f.Records), f.Move, f.File,
 	)
 	if f.View.Problem != "" && !f.View.LogLoss.Any() { // every member has the alarm of a loss
@@ -65,7 +66,7 @@ type Cluster struct {
 // Status returns the alarms of the member's status, in their order, without those that other members report.
 func (f Facts) Status(c Cluster) []admin.Alarm {
 	return slices.Concat(
-		f.Rivals, c.Admission, f.versionAlarms(c.Wishes), c.Alarms, f.Cuts, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, entityAlarms(f.Entities),
+		f.Rivals, f.Older, c.Admission, f.versionAlarms(c.Wishes), c.Alarms, f.Cuts, DiscoveryAlarms(f.Discovery, f.DiscoverySince), f.Host, entityAlarms(f.Entities),
 		thinVoterAlarms(f.Specification, f.View.Voters, f.Self), f.Trial, f.File, groupAlarms(f.Groups), f.Quorums, DictionaryAlarms(c.Used, c.Limit, c.Contents), f.Loops,
 	)
 }

@@ -15,7 +15,6 @@ import (
 // An Answer is what a member says that it has of the program's Raft groups.
 type Answer struct {
 	Replicas map[string]genleader.Replica
-	IsOlder  bool // the member's release cannot answer, so the member counts wherever it is listed
 }
 
 // A Quorum is the voters of one Raft group of the program.
@@ -49,7 +48,7 @@ func QuorumOf(claim store.GroupClaim, answers map[string]Answer) (q Quorum, exis
 			q.Diverged = append(q.Diverged, name)
 		case r.Votes && r.Starting && r.Applied < leader.Applied: // the next entry may end its process
 			q.Behind = append(q.Behind, name)
-		case r.Votes || answers[name].IsOlder:
+		case r.Votes:
 			q.Serving = append(q.Serving, name)
 			q.incarnations[name] = r.Incarnation
 		}

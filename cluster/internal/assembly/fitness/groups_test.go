@@ -80,7 +80,6 @@ func TestAVoterMayStopOnlyBesideVotersThatServe(t *testing.T) {
 		kept, mayStop bool
 	}{
 		"all serve":            {serves, serves, true, true},
-		"others are older":     {serves, Answer{IsOlder: true}, true, true},
 		"others lack it":       {serves, Answer{}, true, false},
 		"others diverged":      {serves, has(genleader.Replica{Votes: true, Diverged: true}), true, false},
 		"it is only on disks":  {Answer{}, Answer{}, true, true},
@@ -108,7 +107,7 @@ func TestTheAlarmOfAVoterOutlastsAMomentOfService(t *testing.T) {
 		"dd1233":    ".!!!!.",
 		"123455":    "...!!.",
 		"1d2d3d44":  "...!!!!.",
-		"0dd00":     "..!!.", // release 0.6
+		"0dd00":     "..!!.",
 	} {
 		var attendance Attendance
 		got := ""

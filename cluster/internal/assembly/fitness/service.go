@@ -73,7 +73,7 @@ func (s Service) needs(member string, a admin.Alarm) bool {
 	return !sign.Blameless && !isOverruled && !wouldFailToo
 }
 
-// SignOf returns the sign that belongs to an alarm calls-failing. A member of release 0.6 gives none.
+// SignOf returns the sign that belongs to an alarm calls-failing.
 func SignOf(a admin.Alarm, signs []outcome.Sign) (outcome.Sign, bool) {
 	at := slices.IndexFunc(signs, func(s outcome.Sign) bool { return s.Member == a.Member && s.Group == a.Unit && !s.IsLeader })
 	if at < 0 || a.Name != model.AlarmCallsFailing {

@@ -3,7 +3,6 @@ package usergroups
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -12,8 +11,6 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
-	"github.com/gendac/gendac/cluster/internal/control/feature"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -62,23 +59,15 @@ func (s *Set) askMembers(ctx context.Context, names []string) map[string]fitness
 	)
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		asking.Go(func() {
-			replicas, err := s.host.Replicas(ctx, name)
-			if isOlder := errors.Is(err, errors.ErrUnsupported) && !answersSurveys(s.cfg, name); err == nil || isOlder {
+			if replicas, err := s.host.Replicas(ctx, name); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
-				answers[name] = fitness.Answer{Replicas: replicas, IsOlder: isOlder}
+				answers[name] = fitness.Answer{Replicas: replicas}
 			}
 		})
 	}
 	asking.Wait()
 	return answers
-}
-
-// answersSurveys reports whether a member has announced that its release answers surveys. A process that is starting or ending gives the same
-// error as an older release, so the error alone does not tell them apart.
-func answersSurveys(cfg Config, member string) bool {
-	records := cfg.Records.View(model.Unit{})
-	return feature.IsAnnounced(cfg.Specification().Spec, &records, member, feature.GroupSurvey)
 }
 
 // Watch surveys the groups for Alarms while this member leads the cluster. It returns after Close.

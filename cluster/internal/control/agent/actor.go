@@ -28,9 +28,8 @@ import (
 
 // A Config describes the agent of one member.
 type Config struct {
-	Self   model.Member
-	Timing spec.Timing // that the member is fixed to; zero if it follows the specification
-	File   string      // see store.MemberRecord.File
+	Self model.Member
+	File string // see store.MemberRecord.File
 	// FileIn, if it is not nil, replaces File. It gets the cluster's specification, and must be a pure function of it.
 	FileIn    func(*store.Specification) string
 	FormerEnd crashloop.End // see store.MemberRecord.FormerEnd
@@ -101,7 +100,7 @@ func (cfg Config) Props() *actor.Props {
 		h.endPreflights = func() {}
 		h.feed = cfg.Records.Feed(store.OnlyOrders, func() { h.system.Root.Send(h.self, changed{}) })
 		cfg.Started(ctx.Self())
-		state := newAgent(cfg.Self, cfg.Timing)
+		state := newAgent(cfg.Self)
 		state.file, state.formerEnd = &cfg.File, cfg.FormerEnd
 		state.fileIn = cfg.FileIn
 		state.preflights = cfg.Preflight != nil

@@ -40,7 +40,6 @@ type agent struct {
 	fileIn    func(*store.Specification) string
 	formerEnd crashloop.End  // see store.MemberRecord.FormerEnd
 	joinedAt  uint64         // see store.MemberRecord.JoinedAt; zero until the member has caught up
-	timing    spec.Timing    // that this member was started with
 	program   *model.Program // of this member
 	self      model.Member
 	phase     phase
@@ -120,8 +119,8 @@ type instance struct {
 	follows  uint64    // the epoch of the active that it follows, as it said last
 }
 
-func newAgent(self model.Member, timing spec.Timing) *agent {
-	return &agent{self: self, timing: timing, own: &slot{}, places: map[model.Unit]*place{}, early: map[model.Unit]store.Order{}}
+func newAgent(self model.Member) *agent {
+	return &agent{self: self, own: &slot{}, places: map[model.Unit]*place{}, early: map[model.Unit]store.Order{}}
 }
 
 func step(a *agent, ev event) (*agent, []effect) {

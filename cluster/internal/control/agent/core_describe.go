@@ -23,9 +23,6 @@ func (a *agent) describe() {
 		record.Program = new(*a.program)
 		record.Program.Features = feature.Known()
 	}
-	if own, all := a.timing.OfLeases(), a.spec.Spec.Timing.OfLeases(); a.timing.Lease != 0 && own != all {
-		record.Timing = own
-	}
 	a.outbox.put(a.own, store.SelfRecord(record))
 }
 

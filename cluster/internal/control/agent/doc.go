@@ -13,6 +13,4 @@
 // date; and that one record which the dictionary refuses holds up no other.
 //
 // An event costs time in the instances that it concerns, however many others there are. The end of a lease concerns all.
-//
-// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
 package agent

@@ -38,7 +38,7 @@ func TestNothingStartsThatItsActivationDoesNotName(t *testing.T) {
 		"that standby has ended":            {[]event{first, standBy, moved, byMoved, ended{instance: x}}, "spawn g/x\ntell g/x: goal active e2"},
 		"a standby with the same address":   {[]event{first, standBy, tuned, byTuned}, "tell g/x: goal active e2"},
 	} {
-		w, got := &world{core: newAgent(self, spec.Timing{}), told: map[model.Instance]app.Config{}}, ""
+		w, got := &world{core: newAgent(self), told: map[model.Instance]app.Config{}}, ""
 		for _, ev := range c.events {
 			got = w.step(t, ev)
 			for n := len(w.pending); n > 0; n = len(w.pending) {

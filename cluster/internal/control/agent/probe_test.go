@@ -29,7 +29,7 @@ func newProbing(t *testing.T, role app.Role) *probing {
 		active, standby = other, self
 	}
 	name := model.Instance{Unit: model.Unit{Group: "db"}, App: "db"}
-	p := &probing{agent: newAgent(self, spec.Timing{})}
+	p := &probing{agent: newAgent(self)}
 	p.order = model.Order{Unit: name.Unit, Epoch: 1, Active: &model.Activation{Member: active, Epoch: 1, Apps: []string{"db"}}, Standby: []model.Member{standby}}
 	step(p.agent, learned{specification: &store.Specification{Spec: s, Units: s.Units()}})
 	p.tell(model.Service{})

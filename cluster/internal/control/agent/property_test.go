@@ -13,7 +13,6 @@ import (
 	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -29,7 +28,7 @@ func TestReportsBecomeTheLatest(t *testing.T) {
 	s := specified(t, "- {name: pair, members: [a1, b1], pair: {active: [switch, meter]}}")
 	self := model.Member{Name: "a1", Incarnation: 1}
 	rapid.Check(t, func(t *rapid.T) {
-		p := &writer{t: t, core: newAgent(self, spec.Timing{}), dict: map[string]string{}, paused: map[string]bool{}}
+		p := &writer{t: t, core: newAgent(self), dict: map[string]string{}, paused: map[string]bool{}}
 		p.step(learned{s, []store.Order{{Order: &model.Order{Unit: pair, Epoch: 1, Active: &model.Activation{Member: self, Epoch: 1}}, Term: 1}}})
 		latest := map[model.Instance]model.Report{}
 		full := func(key string) error { return &gdict.LimitError{What: fullDictionary, Key: key} }
@@ -130,7 +129,7 @@ func TestActivationsKeepTheTermTheyWereLearnedUnder(t *testing.T) {
 	s := specified(t, "- {name: pair, members: [a1, b1], pair: {active: [switch]}}")
 	self, other := model.Member{Name: "a1", Incarnation: 1}, model.Member{Name: "b1", Incarnation: 1}
 	rapid.Check(t, func(t *rapid.T) {
-		core := newAgent(self, spec.Timing{})
+		core := newAgent(self)
 		step(core, learned{specification: s})
 		term, epoch := lease.Term(1), uint64(1)
 		terms, spent := map[uint64]lease.Term{}, uint64(0)

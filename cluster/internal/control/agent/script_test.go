@@ -69,7 +69,7 @@ func (w *world) answer(ev reported) reported {
 func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	switch d.Cmd {
 	case "spec":
-		w.core = newAgent(model.Member{Name: "a1", Incarnation: 1}, parseSpec(t, d.Input).Timing)
+		w.core = newAgent(model.Member{Name: "a1", Incarnation: 1})
 		w.specify(t, d.Input, 1)
 		w.pending, w.told, w.has = nil, map[model.Instance]app.Config{}, map[model.Instance]app.Config{}
 		w.step(t, written{make([]store.Outcome, 1)})
@@ -216,7 +216,7 @@ func specified(t testing.TB, groups string) *store.Specification {
 // started is an agent that has such a specification.
 func started(t testing.TB, groups string) *agent {
 	t.Helper()
-	a := newAgent(model.Member{Name: "a1", Incarnation: 1}, spec.Timing{})
+	a := newAgent(model.Member{Name: "a1", Incarnation: 1})
 	step(a, learned{specification: specified(t, groups)})
 	return a
 }

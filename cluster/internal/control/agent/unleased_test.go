@@ -27,7 +27,7 @@ func writeOf(t *testing.T, application string, r model.Report) write {
 		t.Fatal(err)
 	}
 	self, unit := model.Member{Name: "a1", Incarnation: 1}, model.Unit{Group: "db"}
-	a := newAgent(self, spec.Timing{})
+	a := newAgent(self)
 	order := &model.Order{Unit: unit, Epoch: 1, Active: &model.Activation{Member: self, Epoch: 1, Apps: []string{"web", "db"}}}
 	step(a, learned{&store.Specification{Spec: s, Units: s.Units()}, []store.Order{{Order: order, Term: 1}}})
 	a.outbox.busy = true // so that both reports wait for the next write

@@ -53,18 +53,13 @@ func declared() set {
 func OfSpec(of *spec.Spec) []string {
 	s := set{}
 	s.addValue("", reflect.ValueOf(of))
-	s.addValues(of)
 	return s.features()
 }
 
 // OfChange returns the features that are needed to go from one specification to the next. Those in use already are left out, so
 // that an outdated member does not block unrelated changes.
 func OfChange(was, next *spec.Spec) []string {
-	needed := without(OfSpec(next), OfSpec(was))
-	if was.Timing.OfLeases() != next.Timing.OfLeases() {
-		needed = append(needed, LiveTiming)
-	}
-	return needed
+	return without(OfSpec(next), OfSpec(was))
 }
 
 // OfWish returns the features that a wish uses.

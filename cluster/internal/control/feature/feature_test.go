@@ -44,9 +44,6 @@ func TestAnOldSpecificationNeedsNoFeature(t *testing.T) {
 	if used := slices.Concat(OfSpec(was), OfWish(model.Wish{What: model.Drain, Member: "a", At: time.Unix(1, 0)})); len(used) > 0 {
 		t.Errorf("it uses %v", used)
 	}
-	if got := OfChange(was, parsed(t, "timing: {election: 600ms}")); !slices.Equal(got, []string{LiveTiming}) {
-		t.Errorf("another timing needs %v", got)
-	}
 }
 
 func TestNewFieldsAreFoundAtAnyDepth(t *testing.T) {

@@ -49,11 +49,6 @@ func Remember(s *spec.Spec, v *store.View) map[string][]string {
 	return grouped
 }
 
-// IsAnnounced reports whether a member is known to have a feature.
-func IsAnnounced(s *spec.Spec, v *store.View, member, feature string) bool {
-	return slices.Contains(announced(s, v)[member], feature)
-}
-
 // A Gap is what one member lacks.
 type Gap struct {
 	Member   string

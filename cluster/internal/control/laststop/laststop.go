@@ -1,7 +1,7 @@
 // Package laststop decides what a member does when the guard of another member tells it of a stop.
 //
 // A member that is dead or paused cannot report that a stop has failed. Its guard tells any other member, which stores the report in its
-// name. The leader, also one of an earlier release, then holds the unit as for every failed stop.
+// name. The leader then holds the unit as for every failed stop.
 //
 //  1. A member that lives and is in contact writes its own reports.
 //  2. The guard retries a stop only until it is confirmed, and not while a later process of the member has the unit: the hook would end the

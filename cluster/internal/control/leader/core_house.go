@@ -1,19 +1,14 @@
 package leader
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
-
-// TimingDiffers is the alarm that members were started with other leases than the specification has.
-const TimingDiffers = model.AlarmTimingDiffers
 
 // keepHouse adds to a batch what can wait until the orders are right: what everybody can read of the members and the alarms, if
 // it has changed, and the end of what incarnations have said that are gone for good.
@@ -24,7 +19,7 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 	}
 	l.house = false
 	m := l.membership(now)
-	alarms := slices.Concat(l.untimely(), m.Crashes.Alarms(), l.fenceAlarms(), l.unableAlarms())
+	alarms := slices.Concat(m.Crashes.Alarms(), l.fenceAlarms(), l.unableAlarms())
 	planned, more := l.plan.Alarms(store.MaxAlarms - len(alarms))
 	m.Alarms, m.More = slices.Concat(alarms, planned), more
 	l.publish(b, m, now)
@@ -94,19 +89,4 @@ func (l *leader) withhold(members []model.Member) {
 		l.withheld = slices.Clone(members)
 		l.do(withhold{term: l.term, members: l.withheld})
 	}
-}
-
-// untimely says which members were started with another timing of their leases.
-func (l *leader) untimely() []model.Alarm {
-	var texts []string
-	for _, m := range l.facts.Members {
-		if r := l.said[m.Member]; r.Timing != "" && (m.State == model.Up || m.State == model.Suspect) {
-			texts = append(texts, m.Member.Name+" has "+r.Timing)
-		}
-	}
-	if texts == nil {
-		return nil
-	}
-	return []model.Alarm{{Name: TimingDiffers, Why: fmt.Sprintf("the specification has %s; %s. Start them again with that",
-		l.spec.Spec.Timing.OfLeases(), strings.Join(texts, "; "))}}
 }

@@ -19,6 +19,4 @@
 //
 // It does not promise that orders are carried out in any given time. An event costs time in the units that it touches, and in the
 // number of members.
-//
-// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
 package leader

@@ -119,7 +119,7 @@ func (c *cluster) start(name string, incarnation uint64) {
 	}
 	m.records = store.Open(m.dict, logger)
 	m.system.Root.Spawn(agent.Config{
-		Timing: c.spec.Timing, Self: m.self, Dict: m.dict, Records: m.records, Lease: group.Lease(), Logger: logger,
+		Self: m.self, Dict: m.dict, Records: m.records, Lease: group.Lease(), Logger: logger,
 		Apps:    app.Registry{"switch": func() app.App { return &testApp{member: m} }, "meter": func() app.App { return &testApp{member: m} }},
 		Started: func(self *actor.PID) { m.agent.Store(self) }, Ended: func(reason error) { m.ended <- reason }, Here: &m.here,
 	}.Props())

@@ -73,7 +73,7 @@ func (l *leader) countAlarms() map[planner.AlarmKind]int {
 		return nil
 	}
 	counts := l.plan.CountAlarms()
-	for _, a := range slices.Concat(l.untimely(), l.published.Crashes.Alarms(), l.fenceAlarms(), l.unableAlarms()) {
+	for _, a := range slices.Concat(l.published.Crashes.Alarms(), l.fenceAlarms(), l.unableAlarms()) {
 		counts[planner.AlarmKind{Group: a.Unit.Group, Name: a.Name}]++
 	}
 	return counts

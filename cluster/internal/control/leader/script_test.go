@@ -35,7 +35,7 @@ var scriptStart = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 //	members       "a1/1 up", "a1/1 dead safe=3s", "a1/1 unlisted"
 //	published     "a1/1 left": what an earlier leader has written of the members
 //	report        "a1/1 pair/switch running active 1": what a member has written
-//	says          "a1/1 DIGEST pair other/switch timing=x": what a member has written of its specification, and what that lacks
+//	says          "a1/1 DIGEST": what a member has written of its specification
 //	look, ring    looks, by itself or because its time has come, and prints what the leader does
 //	wish          UNIT: somebody asks for a move to its standby, and the leader looks; what=clear: for something else
 //	written       the write under way is done; or fails with an error; or, for refused=KEY, all but the record of that key, which is too
@@ -117,13 +117,6 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		for line := range strings.Lines(d.Input) {
 			words := strings.Fields(line)
 			r := store.MemberRecord{Member: scriptMember(t, words[0]), Digest: words[1]}
-			for _, word := range words[2:] {
-				timing, is := strings.CutPrefix(word, "timing=")
-				if !is {
-					d.Fatalf(t, "says: %q", word)
-				}
-				r.Timing = timing
-			}
 			w.store(store.SelfRecord(r))
 			w.changes.Members = append(w.changes.Members, r)
 		}

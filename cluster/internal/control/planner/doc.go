@@ -18,6 +18,4 @@
 //
 // Not promised: that a fast unit has one active when "its process is gone" was wrong, nor anything about how soon a member
 // does what it is told. Each instance's controller has deadlines for that and reports Failed when they pass.
-//
-// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
 package planner

@@ -11,6 +11,4 @@
 // dictionary refuses does not keep the others out.
 //
 // A change of k records costs time in k. Only View costs time in the number of all records.
-//
-// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
 package store

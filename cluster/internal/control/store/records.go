@@ -36,7 +36,6 @@ type MemberRecord struct {
 	Member  model.Member   `json:"member"`
 	Digest  string         `json:"digest"`            // of the specification that it runs by
 	Version uint64         `json:"version,omitempty"` // of it
-	Timing  string         `json:"timing,omitempty"`  // that it was started with, if the specification has another
 	Odd     []string       `json:"odd,omitempty"`     // changes that its controllers made and should not know: a bug
 	Program *model.Program `json:"program,omitempty"`
 

@@ -40,6 +40,4 @@
 // requests need deadlines. A silent peer is noticed after up to 13 s, by keepalive; send heartbeats if you need to know
 // earlier. Without TLS the network is trusted: a process that can reach the port and knows a member's incarnation can
 // speak in its name.
-//
-// Apart from the TLS of node.Config, users do not need this package. The rest stays public for programs of earlier releases.
 package remoting

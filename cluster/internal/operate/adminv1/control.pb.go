@@ -328,7 +328,7 @@ func (x *WhyRequest) GetUnit() string {
 
 type WishesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The caller accepts kinds that it does not know. Without it, a kind that release 0969cec lacks is listed as "nothing", and named in the reason.
+	// A member of 0.8 lists the newer kinds of wishes as "nothing" unless this is set. Later members ignore it.
 	AllKinds      bool `protobuf:"varint,1,opt,name=all_kinds,json=allKinds,proto3" json:"all_kinds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -28,7 +28,7 @@ type EntityRequest struct {
 	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
 	// The key as bytes. In JSON, "key" stands for key_text, and "key_base64" for this field.
 	Key []byte `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
-	// The key as text. If nothing is stored of that key, and something of its decoding as base64, that one is shown.
+	// The key as text.
 	KeyText       *string `protobuf:"bytes,3,opt,name=key_text,json=keyText,proto3,oneof" json:"key_text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -612,7 +612,7 @@ type ListedMessage struct {
 	Name      string                 `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
 	// timeout for the next timeout of a genstatem.
 	Type string `protobuf:"bytes,6,opt,name=type,proto3" json:"type,omitempty"`
-	// Absent for a timeout, and for a message of release 0.4.
+	// Absent for a timeout, and for a message that was stored without it.
 	Sent *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=sent,proto3" json:"sent,omitempty"`
 	// Absent if it has no delay.
 	Due   *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=due,proto3" json:"due,omitempty"`

@@ -7,18 +7,7 @@ import (
 	"net/http"
 
 	"google.golang.org/protobuf/proto"
-
-	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
-
-// AlarmsAt returns the alarms in the overview of another member, of any release that forwards questions.
-func AlarmsAt(ctx context.Context, backend Backend, member string) ([]Alarm, error) {
-	var overview adminv1.Overview
-	if err := askMember(ctx, backend, member, "Member/Overview", &adminv1.OverviewRequest{}, &overview); err != nil {
-		return nil, err
-	}
-	return alarmStatusesIn(overview.GetAlarms()), nil
-}
 
 // askMember calls a procedure for viewers on another member.
 func askMember(ctx context.Context, backend Backend, member, procedure string, request, response proto.Message) error {
