@@ -27,22 +27,6 @@ type ActorTree struct {
 	Total  int // of those that match, listed or not
 }
 
-// actorsAPI answers gendac.admin.v1.Actors.
-type actorsAPI struct{ backend Backend }
-
-// Tree implements the procedure of that name.
-func (a *actorsAPI) Tree(ctx context.Context, r *adminv1.ActorsRequest) (*adminv1.ActorsResponse, error) {
-	tree := a.backend.Actors(ctx, r.GetMatch())
-	out := &adminv1.ActorsResponse{Total: uint32(tree.Total)}
-	for _, a := range tree.Actors {
-		out.Actors = append(out.Actors, &adminv1.Actor{
-			Id: short(a.ID, maxWhy), Parent: short(a.Parent, maxWhy), Restart: a.Restart, Behaviour: a.Behaviour, Phase: a.Phase,
-			Status: short(a.Status, maxWhy), Mailbox: uint32(a.Mailbox), Handled: a.Handled, LastMessage: a.LastMessage, Error: short(a.Err, maxWhy),
-		})
-	}
-	return out, nil
-}
-
 // Actors lists the member's actors whose ids contain match, and inspects the one whose id it is. It needs operator access, and fails as Status
 // does.
 func (c Client) Actors(ctx context.Context, match string) (ActorTree, error) {

@@ -9,12 +9,12 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
-	"connectrpc.com/connect/v2/connectproto"
 
-	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
 const maxReply = 16 << 20 // bytes of one message
@@ -33,8 +33,8 @@ type Client struct {
 	// Actors and Holds.
 	Member string
 
-	kept   *connection // nil: one for each request
-	direct *inProcess  // nil: the member is at Addr
+	kept   *connection       // nil: one for each request
+	direct http.RoundTripper // nil: the member is at Addr
 }
 
 // A connection is the way to one member for many requests.
@@ -62,6 +62,12 @@ func (c Client) KeepingUpTo(connections int) (kept Client, release func()) {
 	way.MaxConnsPerHost, way.MaxIdleConnsPerHost = connections, connections
 	c.kept = &connection{client, base}
 	return c, way.CloseIdleConnections
+}
+
+// Via returns a copy of the client whose requests go to way. Addr then only names the member in errors, and Token and TLS are not used.
+func (c Client) Via(way http.RoundTripper) Client {
+	c.kept, c.direct = nil, way
+	return c
 }
 
 // rpc returns a client for one call.
@@ -138,27 +144,16 @@ func (c Client) failed(err, lost error) error {
 	case said.Code() == connect.CodeUnimplemented && len(said.Details()) == 0:
 		return &Refusal{Text: said.Message() + ": the member may run an older release", Code: "not_found"}
 	}
-	if code := codeIn(said); code != "" {
-		return &Refusal{Text: said.Message(), Code: code}
+	if code := adminwire.CodeIn(said); code != "" {
+		return &Refusal{Text: said.Message(), Code: Code(code)}
 	}
 	if _, bad := url.Parse("http://" + strings.TrimPrefix(c.Addr, TLSPrefix)); bad != nil && !strings.HasPrefix(c.Addr, UnixPrefix) {
-		return fmt.Errorf("%w: address %q: %w", ErrBadRequest, c.Addr, rootCause(bad))
+		return fmt.Errorf("%w: address %q: %w", ErrBadRequest, c.Addr, adminwire.RootCause(bad))
 	}
 	if errors.Is(lost, ErrUncertain) {
 		return fmt.Errorf("%w: %s: %w: %s", ErrUncertain, c.Addr, ErrBadReply, said.Message())
 	}
 	return fmt.Errorf("%w: %s: %s", ErrBadReply, c.Addr, said.Message())
-}
-
-// codeIn is the code that an error has as its detail; empty if it has none.
-func codeIn(said *connect.Error) Code {
-	for _, detail := range said.Details() {
-		message, bad := connectproto.UnmarshalErrorDetail(detail)
-		if refusal, is := message.(*adminv1.Refusal); bad == nil && is {
-			return Code(refusal.GetCode())
-		}
-	}
-	return ""
 }
 
 // unanswered tells a request that was never sent from one whose answer did not arrive, and from one that was sent to somebody else.
@@ -174,7 +169,7 @@ func (c Client) unanswered(err, lost error) error {
 	if errors.As(err, &dns) || errors.As(err, &op) && op.Op == "dial" {
 		lost = ErrUnreachable // it was never sent
 	}
-	return fmt.Errorf("%w: %s: %w", lost, c.Addr, rootCause(err))
+	return fmt.Errorf("%w: %s: %w", lost, c.Addr, adminwire.RootCause(err))
 }
 
 var errNotHTTP = errors.New("this is no admin address, it answers something else than HTTP")
@@ -207,4 +202,19 @@ func (w *wary) Write(p []byte) (int, error) {
 		err = errNotHTTP
 	}
 	return n, err
+}
+
+// RequestTimeout bounds one request at the server, and at a client whose context has no deadline.
+const RequestTimeout = 10 * time.Second
+
+// UnixPrefix begins an address that is the path of a Unix socket: "unix:/run/gendac/a1.sock".
+const UnixPrefix = "unix:"
+
+// UIPath begins the paths of the web page.
+const UIPath = "/ui/"
+
+// Transport returns what carries any request to the member with the client's credentials, and the URL that such requests begin with.
+func (c Client) Transport() (way http.RoundTripper, base string) {
+	client, base := c.http()
+	return client.Transport, base
 }

@@ -12,6 +12,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
 // TLSPrefix begins an address of a member that speaks TLS: "https://10.0.0.1:7400".
@@ -83,19 +85,19 @@ func strange(err error) string {
 			names = append(names, ip.String())
 		}
 		return fmt.Sprintf("its certificate is for %s and not for %s: if that is the member that you mean, set GENDAC_ADMIN_NAME to the name in the certificate",
-			short(cmp.Or(strings.Join(names, ", "), "nobody"), maxBy), name.Host)
+			adminwire.Short(cmp.Or(strings.Join(names, ", "), "nobody"), adminwire.MaxBy), name.Host)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return "its certificate has ended or not begun: " + invalid.Detail + ": replace the files of the member's --admin-cert, or set the clock here"
 	case errors.As(err, &plain):
 		return "it speaks no TLS: leave out " + TLSPrefix
 	default:
-		return line(rootCause(err))
+		return adminwire.Line(adminwire.RootCause(err))
 	}
 }
 
 // checkPlain refuses to send a token where others can read it.
 func (s *stated) checkPlain(r *http.Request) error {
-	if s.token != "" && r.URL.Scheme == "http" && !isLoopback(r.URL.Hostname()) {
+	if s.token != "" && r.URL.Scheme == "http" && !adminwire.IsLoopback(r.URL.Hostname()) {
 		return &neverSent{"a token crosses the network with TLS only: put " + TLSPrefix + " before the address"}
 	}
 	return nil

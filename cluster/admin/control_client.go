@@ -3,8 +3,10 @@ package admin
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -24,11 +26,11 @@ func (r remoteControls) api() adminv1.ControlClient { return adminv1.NewControlC
 
 // Ask implements Controls.
 func (r remoteControls) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
-	stored, err := order(ctx, r.client, r.api().Ask, &adminv1.AskRequest{Wish: wishOut(w)})
+	stored, err := order(ctx, r.client, r.api().Ask, &adminv1.AskRequest{Wish: adminwire.WishOut(w)})
 	if err != nil {
 		return w, err
 	}
-	asked, err := wishIn(stored)
+	asked, err := adminwire.WishIn(stored)
 	if err != nil || asked.ID == 0 {
 		return w, fmt.Errorf("%w: %s: %w", ErrUncertain, r.client.Addr, ErrBadReply)
 	}
@@ -55,7 +57,7 @@ func (r remoteControls) awaitOnce(ctx context.Context, id uint64, latest model.W
 	w, err := question(ctx, r.client, r.api().Await, &adminv1.AwaitRequest{Id: id})
 	switch {
 	case err == nil:
-		now, bad := wishIn(w)
+		now, bad := adminwire.WishIn(w)
 		if bad != nil {
 			return latest, fmt.Errorf("%w: %s: %w", ErrBadReply, r.client.Addr, bad)
 		}
@@ -114,4 +116,13 @@ func readAll[From, To any](c Client, all []From, read func(From) (To, error)) ([
 		result = append(result, v)
 	}
 	return result, nil
+}
+
+// listedWishIn decodes a wish of a listing, also one of a newer kind.
+func listedWishIn(w *adminv1.Wish) (model.Wish, error) {
+	if new(model.Asked).UnmarshalText([]byte(w.GetWhat())) != nil {
+		w.Reason = strings.TrimSuffix(fmt.Sprintf("its kind %q needs a newer client; %s", w.GetWhat(), w.GetReason()), "; ")
+		w.What = model.NothingAsked.String()
+	}
+	return adminwire.WishIn(w)
 }

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -28,29 +27,6 @@ func (f Failure) String() string {
 		return fmt.Sprintf("stop %s for %s, active for %s", f.Member, f.Pause, f.Unit)
 	}
 	return fmt.Sprintf("kill %s, active for %s", f.Member, f.Unit)
-}
-
-// drillAPI answers gendac.admin.v1.Drill.
-type drillAPI struct{ backend Backend }
-
-// Fail implements the procedure of that name.
-func (a *drillAPI) Fail(ctx context.Context, r *adminv1.FailRequest) (*adminv1.Failing, error) {
-	f := failureIn(r)
-	err := errors.Join(checkName("member", f.Member), checkName("unit", f.Unit))
-	switch {
-	case err != nil:
-	case r.GetPause() != nil && (f.Pause <= 0 || f.Pause > MaxPause):
-		err = fmt.Errorf("%w: pause: %s: want more than 0s and at most %s", ErrBadRequest, f.Pause, MaxPause)
-	case f.Member == a.backend.Name():
-		err = fmt.Errorf("%w: member: %s is the one that was asked, and could not tell what became of the order: ask another one", ErrBadRequest, f.Member)
-	default:
-		err = a.backend.Drill(ctx, f)
-	}
-	return &adminv1.Failing{}, err
-}
-
-func failureIn(r *adminv1.FailRequest) Failure {
-	return Failure{Member: r.GetMember(), Unit: r.GetUnit(), Epoch: r.GetEpoch(), Pause: r.GetPause().AsDuration()}
 }
 
 // Fail injects a fault into a member other than the one at Addr. After a nil error the fault follows in a moment.

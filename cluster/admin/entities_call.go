@@ -1,7 +1,9 @@
 package admin
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,27 +14,14 @@ import (
 
 	"go.opentelemetry.io/otel/propagation"
 
-	"github.com/gendac/gendac/actors/active"
-	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/cluster/internal/links/descriptors"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
 const (
-	// callPath begins POST /v1/call/GROUP/KEY/TYPE.
-	callPath = "/v1/call/"
-	// callProcedure is the name of that path in the audit and in metrics.
-	callProcedure = "Entities/Call"
-
-	headerRequestID = "Idempotency-Key"
-	headerTimeout   = "Gendac-Timeout"
 
 	// MaxCallTimeout is the longest that a member waits for an entity on behalf of a caller.
 	MaxCallTimeout = time.Minute
-
-	// maxCalls bounds the calls of entities under way through one member; fewer if the process may have few descriptors. Each address
-	// has that many places for connections in addition to maxConnections, so callers never take those of operators and probes.
-	maxCalls = 512
 )
 
 // ErrNotDone means that a call of an entity has changed nothing: no unit took it in time, the actor has failed, or its store is down or full.
@@ -46,178 +35,67 @@ type EntityCall struct {
 	Body       []byte
 }
 
-// A callsBackend is a Backend that can call entities.
-type callsBackend interface {
-	// CallEntity fails as entity.Group.CallJSON does, or with ErrUnknownGroup.
-	CallEntity(ctx context.Context, call EntityCall) ([]byte, error)
-	// HasEntities reports whether the cluster has run entities. It waits for nothing.
-	HasEntities() bool
-}
+// maxCallReply is what a link between members carries.
+const maxCallReply = 32 << 20
 
-// tracing carries the W3C headers traceparent, tracestate and baggage.
-var tracing = propagation.NewCompositeTextMapPropagator(propagation.TraceContext{}, propagation.Baggage{})
-
-func isCall(path string) bool { return strings.HasPrefix(path, callPath) }
-
-// placesForCalls returns how many connections an address takes beyond maxConnections.
-func placesForCalls(backend Backend) func() int {
-	places := descriptors.Share(maxCalls)
-	return func() int {
-		if b, can := backend.(callsBackend); can && b.HasEntities() {
-			return places
-		}
-		return 0
+// CallEntity makes one call of an entity, with the deadline and the trace of ctx, and returns the reply in JSON. It needs caller access.
+// Package entityclient has Go types, and goes on at another member.
+//
+// After ErrUncertain the call may have taken effect: repeat it with the same ID. With entity.ErrRejected the entity has answered with an
+// error of its own, and with entity.ErrDeleted it has handled an earlier attempt. After any other error this call has changed nothing.
+func (c Client) CallEntity(ctx context.Context, call EntityCall) ([]byte, error) {
+	if !fitsHeader(call.ID) {
+		return nil, fmt.Errorf("%w: request id %.200q: it may have no control characters, and no space at either end", ErrBadRequest, call.ID)
 	}
-}
-
-// withCalls answers the calls of entities, and passes other requests to h. Calls have their own budget for bodies. They bypass
-// http.ServeMux, which would redirect the keys "", "." and "..".
-func withCalls(backend Backend, h http.Handler) http.Handler {
-	calls := new(bodies).metered(&callAPI{backend: backend, places: make(chan struct{}, descriptors.Share(maxCalls))})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if isCall(r.URL.Path) {
-			calls.ServeHTTP(w, r)
-		} else {
-			h.ServeHTTP(w, r)
-		}
-	})
-}
-
-type callAPI struct {
-	backend Backend
-	places  chan struct{}
-}
-
-// ServeHTTP implements http.Handler.
-func (a *callAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	reply, err := a.call(w, r)
-	if errors.Is(err, ErrMethod) {
-		w.Header().Set("Allow", http.MethodPost)
+	wait := process.DefaultTimeout
+	if deadline, has := ctx.Deadline(); has {
+		wait = min(time.Until(deadline), MaxCallTimeout)
 	}
-	if err != nil {
-		noteRefusal(r.Context(), wireError(err))
-		refuse(w, err)
-		return
+	if wait <= 0 || ctx.Err() != nil {
+		return nil, fmt.Errorf("%w: its time was over before it was sent", ErrNotDone)
 	}
-	noteAccepted(r.Context())
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_, _ = w.Write(append(reply, '\n')) // fails only when the client is gone
-}
-
-func (a *callAPI) call(w http.ResponseWriter, r *http.Request) ([]byte, error) {
-	b, can := a.backend.(callsBackend)
-	if !can {
-		return nil, fmt.Errorf("%w: this member cannot call entities", ErrNotFound)
-	}
-	call, timeout, err := parseCall(r)
-	if err != nil {
-		return nil, err
-	}
-	if p := pendingOf(r.Context()); p != nil {
-		p.Of = short(call.Group+" "+call.Key+" "+call.Type, maxOf)
-	}
-	select {
-	case a.places <- struct{}{}:
-		defer func() { <-a.places }()
-	default:
-		w.Header().Set("Connection", "close")
-		return nil, fmt.Errorf("%w: %d calls of entities are under way", ErrOverloaded, cap(a.places))
-	}
-	if call.Body, err = readCallBody(r); err != nil {
-		return nil, err
-	}
-	if timeout > RequestTimeout {
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(timeout + RequestTimeout)) // a writer without deadlines needs none
-	}
-	ctx, cancel := context.WithTimeout(tracing.Extract(r.Context(), propagation.HeaderCarrier(r.Header)), timeout)
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	reply, err := b.CallEntity(ctx, call)
-	return reply, refusalOfCall(err)
+	client, base := c.http()
+	path := adminwire.CallPath + url.PathEscape(call.Group) + "/" + url.PathEscape(call.Key) + "/" + url.PathEscape(call.Type)
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, base+path, bytes.NewReader(call.Body))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadRequest, err)
+	}
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set(adminwire.HeaderTimeout, fmt.Sprint(max(1, (wait*9/10).Milliseconds()), "ms")) // a tenth is for the way of the answer
+	if call.ID != "" {
+		// Under its canonical name, net/http would repeat the request by itself, and report only the failure of the last attempt.
+		r.Header[strings.ToLower(adminwire.HeaderRequestID)] = []string{call.ID}
+	}
+	adminwire.Tracing.Inject(ctx, propagation.HeaderCarrier(r.Header))
+	answer, err := client.Do(r)
+	if err != nil {
+		return nil, c.unanswered(err, ErrUncertain)
+	}
+	defer answer.Body.Close()
+	return c.replyOfCall(answer)
 }
 
-// parseCall reads all of a call but its body.
-func parseCall(r *http.Request) (call EntityCall, timeout time.Duration, err error) {
-	if r.Method != http.MethodPost {
-		return call, 0, fmt.Errorf("%w: %s: a call takes POST", ErrMethod, r.Method)
-	}
-	rest, _ := strings.CutPrefix(r.URL.EscapedPath(), callPath)
-	parts := strings.SplitN(rest, "/", 4)
-	if len(parts) != 3 || r.URL.RawQuery != "" {
-		return call, 0, fmt.Errorf("%w: %.200q: want %sGROUP/KEY/TYPE, with %%2F for / and %%3F for ? in a key", ErrBadRequest, r.URL.RequestURI(), callPath)
-	}
-	for i, field := range []*string{&call.Group, &call.Key, &call.Type} {
-		if *field, err = url.PathUnescape(parts[i]); err != nil {
-			return call, 0, fmt.Errorf("%w: %w", ErrBadRequest, err)
-		}
-	}
-	ids := r.Header.Values(headerRequestID)
-	if len(ids) > 1 || (len(ids) == 1 && ids[0] == "") {
-		return call, 0, fmt.Errorf("%w: %s: %.200q: want one request id that is not empty", ErrBadRequest, headerRequestID, ids)
-	}
-	call.ID = r.Header.Get(headerRequestID)
-	text := r.Header.Get(headerTimeout)
-	if text == "" {
-		return call, process.DefaultTimeout, nil
-	}
-	timeout, err = time.ParseDuration(text)
-	if err != nil || timeout <= 0 {
-		return call, 0, fmt.Errorf("%w: %s: %.40q: want a duration above zero, such as 2s or 500ms", ErrBadRequest, headerTimeout, text)
-	}
-	return call, min(timeout, MaxCallTimeout), nil
+func fitsHeader(text string) bool {
+	isControl := func(r rune) bool { return r < ' ' || r == 0x7f }
+	return !strings.ContainsFunc(text, isControl) && strings.Trim(text, " ") == text
 }
 
-func readCallBody(r *http.Request) ([]byte, error) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, entity.MaxJSON+1))
-	switch {
-	case errors.Is(err, ErrOverloaded):
-		return nil, err
-	case err != nil:
-		return nil, fmt.Errorf("%w: the body: %w", ErrBadRequest, err)
-	case len(body) > entity.MaxJSON:
-		_, _ = io.CopyN(io.Discard, r.Body, maxMessage) // who is cut off while sending may not see the answer
-		return nil, fmt.Errorf("%w: the body has more than %d bytes", ErrTooBig, entity.MaxJSON)
+func (c Client) replyOfCall(answer *http.Response) ([]byte, error) {
+	body, err := io.ReadAll(io.LimitReader(answer.Body, maxCallReply))
+	if err != nil {
+		return nil, c.unanswered(err, ErrUncertain)
 	}
-	return body, nil
-}
-
-// callErrors give the errors of CallJSON their refusals. The first that matches counts: what may have been done comes before what was not.
-var callErrors = []struct{ of, refusal error }{
-	{active.ErrUncertain, ErrUncertain},
-	{entity.ErrRejected, entity.ErrRejected},
-	{entity.ErrTryAgain, entity.ErrTryAgain},
-	{entity.ErrTooLarge, ErrTooBig},
-	{process.ErrOverload, ErrOverloaded},
-	{active.ErrNobody, ErrNotDone},
-	{entity.ErrCrashed, ErrNotDone},
-	{entity.ErrDeleted, entity.ErrDeleted},
-	{entity.ErrReusedID, entity.ErrReusedID},
-	{entity.ErrNotExposed, entity.ErrNotExposed},
-	{entity.ErrBadJSON, ErrBadRequest},
-	{ErrUnknownGroup, ErrUnknownGroup},
-}
-
-// refusalOfCall keeps the text of an error, and gives it one code. Any error that CallJSON does not name has changed nothing.
-func refusalOfCall(err error) error {
-	if err == nil {
-		return nil
+	if answer.StatusCode == http.StatusOK && json.Valid(body) {
+		return bytes.TrimSuffix(body, []byte("\n")), nil
 	}
-	text := line(err)
-	var rejected interface{ RejectionCode() string }
-	if errors.As(err, &rejected) {
-		return &Refusal{Code: CodeOf(entity.ErrRejected), Text: text, Reason: rejected.RejectionCode()}
+	var refused Refusal
+	if json.Unmarshal(body, &refused) != nil || refused.Code == "" { // a proxy may have passed the call on
+		return nil, fmt.Errorf("%w: %s: %w: %s", ErrUncertain, c.Addr, ErrBadReply, answer.Status)
 	}
-	if errors.Is(err, entity.ErrOutlived) {
-		return &Refusal{Code: CodeOf(ErrUncertain), Text: text, Reason: reasonOutlived}
+	if refused.Text == "" {
+		refused.Text = refused.Unwrap().Error()
 	}
-	for _, e := range callErrors {
-		if errors.Is(err, e.of) {
-			return &Refusal{Code: CodeOf(e.refusal), Text: text}
-		}
-	}
-	isUnknownType := errors.Is(err, process.ErrUnsupported) && strings.Contains(text, "json:") // the prefix of the type on its way
-	if isUnknownType {
-		text += "; the key's member may run a release that takes no calls in JSON"
-	}
-	return &Refusal{Code: CodeOf(ErrNotDone), Text: text}
+	return nil, &refused
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/control/feature"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -90,23 +91,22 @@ var (
 	// yet.
 	ErrHeld = errors.New("admin: the member has not stopped, and goes on running")
 	// ErrBadRequest means that the request was malformed.
-	ErrBadRequest = errors.New("admin: bad request")
+	ErrBadRequest = adminwire.ErrBadRequest
 	// ErrNotFound means that the API has no such path: the other side is something else or of another version.
 	ErrNotFound = errors.New("admin: no such path")
 	// ErrMethod means that the path exists and does not take that method.
 	ErrMethod = errors.New("admin: method not allowed")
 	// ErrForbidden means that a browser sent the request on behalf of another site.
 	ErrForbidden = errors.New("admin: cross-origin request refused")
-	// ErrHost means that the request was sent to a name that is not the member's own: see Hosts.
+	// ErrHost means that the request was sent to a name that is not the member's own: see node.Config.AdminHosts.
 	ErrHost = errors.New("admin: refused for its Host header")
-	// ErrPeer means that the process at the other end of the Unix socket runs as a user that may not use it: see SocketGroup.
+	// ErrPeer means that the process at the other end of the Unix socket runs as a user that may not use it: see node.Config.AdminGroup.
 	ErrPeer = errors.New("admin: this user may not use the admin API")
-	// ErrAccess means that the caller's access level is too low for this call: see SocketAccess.
+	// ErrAccess means that the caller's access level is too low for this call: see node.Config.AdminAccess.
 	ErrAccess = errors.New("admin: this user may not do this")
-	// ErrToken means that the request has no token that is valid: see Tokens.
+	// ErrToken means that the request has no token that is valid: see Client.CreateToken.
 	ErrToken = errors.New("admin: a token is needed")
-	// ErrCertificate means that a request from another machine, or over TLS, has neither an accepted certificate nor a token: see
-	// Secured.
+	// ErrCertificate means that a request from another machine, or over TLS, has neither an accepted certificate nor a token.
 	ErrCertificate = errors.New("admin: a certificate or a token is needed")
 	// ErrInternal means a bug in the member; its log says more.
 	ErrInternal = errors.New("admin: internal error")
@@ -196,20 +196,9 @@ var refusals = []refusal{
 	{"internal", ErrInternal, http.StatusInternalServerError, ExitOther, nil},
 }
 
-// find returns the place of an error in refusals. An error that is not there is internal, or uncertain if the time was over: nothing says that
-// nothing was done.
-func find(err error) int {
-	if i := known(err); i >= 0 {
-		return i
-	}
-	if outOfTime(err) {
-		return 0
-	}
-	return len(refusals) - 1
-}
-
-// known is find for errors that say themselves what they mean; else it is negative.
-func known(err error) int {
+// CodeOf returns the code of an error: that of a member's refusal, or the one with which a member would refuse. An error without a code
+// of its own is internal, or uncertain if the time was over: nothing says that nothing was done.
+func CodeOf(err error) Code {
 	var limit *gdict.LimitError
 	var value *gdict.ValueError
 	switch {
@@ -219,29 +208,35 @@ func known(err error) int {
 		err = ErrConflict
 	}
 	matches := func(target error) bool { return errors.Is(err, target) }
-	return slices.IndexFunc(refusals, func(r refusal) bool { return matches(r.is) || slices.ContainsFunc(r.also, matches) })
+	for _, r := range refusals {
+		if matches(r.is) || slices.ContainsFunc(r.also, matches) {
+			return r.code
+		}
+	}
+	if matches(context.DeadlineExceeded) || matches(context.Canceled) {
+		return CodeOf(ErrUncertain)
+	}
+	return CodeOf(ErrInternal)
 }
 
-// outOfTime says whether all that is known of an error is that the time was over, or the caller gone.
-func outOfTime(err error) bool {
-	return known(err) < 0 && (errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled))
+// refusal returns the row of the code. A code of a newer release is a bad reply.
+func (c Code) refusal() refusal {
+	for _, r := range refusals {
+		if r.code == c {
+			return r
+		}
+	}
+	return refusal{c, ErrBadReply, http.StatusInternalServerError, ExitOther, nil}
 }
 
-// CodeOf returns the code of an error: that of a member's refusal, or the one with which this member would refuse.
-func CodeOf(err error) Code { return refusals[find(err)].code }
+// Exit is the exit status of a command that was refused with this code.
+func (c Code) Exit() int { return c.refusal().exit }
+
+// HTTPStatus is the status of an answer that has this code.
+func (c Code) HTTPStatus() int { return c.refusal().status }
 
 // IsForbidden reports whether the member has refused the caller rather than the request. A retry gets the same answer.
 func IsForbidden(err error) bool { return strings.HasPrefix(string(CodeOf(err)), "forbidden") }
-
-// Exit is the exit status of a command that was refused with this code.
-func (c Code) Exit() int {
-	for _, r := range refusals {
-		if r.code == c {
-			return r.exit
-		}
-	}
-	return ExitOther
-}
 
 // A Refusal is a member's answer to a request that it did not carry out. It matches its sentinel with errors.Is.
 type Refusal struct {
@@ -255,38 +250,16 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Text }
 
 // Unwrap returns the sentinel of the code, or ErrBadReply for a code of a newer version.
-func (r *Refusal) Unwrap() error {
-	for _, known := range refusals {
-		if known.code == r.Code {
-			return known.is
-		}
-	}
-	return ErrBadReply
-}
-
-// reasonOutlived is the Reason of an uncertain call that must not be repeated.
-const reasonOutlived = "gendac/entity/outlived"
+func (r *Refusal) Unwrap() error { return r.Code.refusal().is }
 
 // Is also matches the equivalent errors of lower packages, so that errors.Is(err, gdict.ErrConflict) works at the client, and the
 // sentinel of Reason.
 func (r *Refusal) Is(target error) bool {
-	if r.Reason == reasonOutlived && target == entity.ErrOutlived {
+	if r.Reason == adminwire.ReasonOutlived && target == entity.ErrOutlived {
 		return true
 	}
 	if r.Reason != "" && process.CodeOf(target) == r.Reason {
 		return true
 	}
-	return slices.ContainsFunc(refusals, func(known refusal) bool { return known.code == r.Code && slices.Contains(known.also, target) })
+	return slices.Contains(r.Code.refusal().also, target)
 }
-
-// refusalOf is what a member says of an error, and the HTTP status for it.
-func refusalOf(err error) (*Refusal, int) {
-	r := refusals[find(err)]
-	refusal := &Refusal{Code: r.code, Text: line(err)}
-	if given, is := errors.AsType[*Refusal](err); is {
-		refusal.Reason = given.Reason
-	}
-	return refusal, r.status
-}
-
-func line(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }

@@ -5,50 +5,24 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"net/http"
-	"strconv"
-	"strings"
-	"time"
-
-	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
-
-// Events implements the procedure of that name.
-func (a *controlAPI) Events(ctx context.Context, r *adminv1.EventsRequest, to adminv1.ControlEventsServerStream) error {
-	unit, err := unitIn(r.GetUnit())
-	if err != nil {
-		return err
-	}
-	if err := to.Send(&adminv1.Occurrence{}); err != nil {
-		return err
-	}
-	since := model.Since{Position: r.GetPosition(), At: timeOf(r.GetAt()), Unit: unit, Follow: r.GetFollow()}
-	for o, err := range a.backend.Controls().Events(ctx, since) {
-		if err != nil {
-			return err
-		}
-		if err := to.Send(occurrenceOut(o)); err != nil {
-			return err
-		}
-	}
-	return context.Cause(ctx)
-}
 
 // errEnough ends a stream whose reader wants no more.
 var errEnough = errors.New("enough")
 
 // Events implements Controls.
 func (r remoteControls) Events(ctx context.Context, since model.Since) iter.Seq2[model.Occurrence, error] {
-	stall := streamStall
+	stall := adminwire.StreamStall
 	if since.Follow {
 		stall = 0
 	}
 	return func(yield func(model.Occurrence, error) bool) {
 		err := follow(ctx, r.client.Dict(), stall, func(ctx context.Context) (receiver[*adminv1.Occurrence], error) {
-			return r.api().Events(ctx, &adminv1.EventsRequest{Position: since.Position, At: moment(since.At), Unit: since.Unit.String(), Follow: since.Follow})
+			return r.api().Events(ctx, &adminv1.EventsRequest{Position: since.Position, At: adminwire.Moment(since.At), Unit: since.Unit.String(), Follow: since.Follow})
 		}, func(o *adminv1.Occurrence) error {
 			if o.GetKind() == "" {
 				return nil // the stream has begun
@@ -68,122 +42,17 @@ func (r remoteControls) Events(ctx context.Context, since model.Since) iter.Seq2
 	}
 }
 
-func occurrenceOut(o model.Occurrence) *adminv1.Occurrence {
-	out := &adminv1.Occurrence{
-		Position: o.Position, At: moment(o.At), Kind: string(o.Kind), Count: uint32(o.Count), Member: o.Member, Wish: o.Wish, What: o.What, Why: o.Why,
-		OutageMs: uint32(o.Outage), MedianMs: uint32(o.Median),
-	}
-	for _, u := range o.Units {
-		out.Units = append(out.Units, u.String())
-	}
-	return out
-}
-
 func occurrenceIn(o *adminv1.Occurrence) (model.Occurrence, error) {
 	read := model.Occurrence{
-		Position: o.GetPosition(), At: timeOf(o.GetAt()), Kind: model.Happened(o.GetKind()), Count: int(o.GetCount()), Member: o.GetMember(),
+		Position: o.GetPosition(), At: adminwire.TimeOf(o.GetAt()), Kind: model.Happened(o.GetKind()), Count: int(o.GetCount()), Member: o.GetMember(),
 		Wish: o.GetWish(), What: o.GetWhat(), Why: o.GetWhy(), Outage: int64(o.GetOutageMs()), Median: int64(o.GetMedianMs()),
 	}
 	for _, name := range o.GetUnits() {
-		u, err := unitIn(name)
+		u, err := adminwire.UnitIn(name)
 		if err != nil {
 			return read, err
 		}
 		read.Units = append(read.Units, u)
 	}
 	return read, nil
-}
-
-// ParseSince parses the start of a stream of events: the position of an event, an age (10m), or a time (2026-01-02T15:04:05Z). An
-// empty text means all events.
-func ParseSince(text string, now time.Time) (since model.Since, err error) {
-	if text == "" {
-		return since, nil
-	}
-	if since.Position, err = strconv.ParseUint(text, 10, 64); err == nil {
-		return since, nil
-	}
-	if ago, bad := time.ParseDuration(text); bad == nil && ago >= 0 {
-		return model.Since{At: now.Add(-ago)}, nil
-	}
-	if since.At, err = time.Parse(time.RFC3339, text); err == nil {
-		return since, nil
-	}
-	return since, fmt.Errorf("%w: since: %q: want a position, a duration such as 10m, or a time such as 2026-01-02T15:04:05Z", ErrBadRequest, text)
-}
-
-// An eventPage answers GET /v1/events: the same as the call, for what has no client for it. Each occurrence is a line of JSON, or an event as
-// browsers read them.
-type eventPage struct {
-	backend Backend
-	running *streams
-}
-
-// ServeHTTP implements http.Handler.
-func (p *eventPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	browser := strings.Contains(r.Header.Get("Accept"), "text/event-stream")
-	since, err := sinceOf(r, browser)
-	if err != nil {
-		refuse(w, err)
-		return
-	}
-	ctx, leave, err := p.running.enter(r.Context())
-	if err != nil {
-		refuse(w, err)
-		return
-	}
-	defer leave()
-	out := steady(w)
-	out.Header().Set("Content-Type", "application/x-ndjson")
-	if browser {
-		out.Header().Set("Content-Type", "text/event-stream")
-	}
-	out.Header().Set("Cache-Control", "no-store")
-	out.Flush() // the reader knows that it has begun
-	for o, err := range p.backend.Controls().Events(ctx, since) {
-		if err != nil || identityOf(ctx).revoked() != nil || writeOccurrence(out, o, browser) != nil {
-			return // it goes on after the latest one
-		}
-		out.Flush()
-	}
-}
-
-// sinceOf reads the parameters since, unit and follow. A browser that was cut off says itself after which event it goes on.
-func sinceOf(r *http.Request, browser bool) (model.Since, error) {
-	q := r.URL.Query()
-	for name := range q {
-		if name != "since" && name != "unit" && name != "follow" {
-			return model.Since{}, fmt.Errorf("%w: %q: there are since, unit and follow", ErrBadRequest, name)
-		}
-	}
-	text := q.Get("since")
-	if latest := r.Header.Get("Last-Event-ID"); latest != "" {
-		text = latest
-	}
-	since, err := ParseSince(text, time.Now())
-	if err != nil {
-		return since, err
-	}
-	if since.Unit, err = unitIn(q.Get("unit")); err != nil {
-		return since, err
-	}
-	if since.Follow = browser; q.Has("follow") && !browser {
-		if since.Follow, err = strconv.ParseBool(q.Get("follow")); err != nil {
-			return since, fmt.Errorf("%w: follow: %q: want true or false", ErrBadRequest, q.Get("follow"))
-		}
-	}
-	return since, nil
-}
-
-func writeOccurrence(w http.ResponseWriter, o model.Occurrence, browser bool) error {
-	text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(occurrenceOut(o))
-	if err != nil {
-		return err
-	}
-	if browser {
-		_, err = fmt.Fprintf(w, "id: %d\ndata: %s\n\n", o.Position, text)
-	} else {
-		_, err = fmt.Fprintf(w, "%s\n", text)
-	}
-	return err
 }

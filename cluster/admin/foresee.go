@@ -1,8 +1,12 @@
 package admin
 
 import (
+	"context"
+	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -44,3 +48,45 @@ func (o Outlook) NoMajority() (why string, is bool) {
 
 // MostForeseen is the most steps, and the most moved units, that a Client receives. It receives all alarms.
 const MostForeseen = 1000
+
+// Foresee implements Specifications.
+func (r remoteSpecifications) Foresee(ctx context.Context, what Supposition) (Outlook, error) {
+	request := &adminv1.ForeseeRequest{Lost: what.Lost, Killed: what.Killed, Survival: what.Survival}
+	for _, w := range what.Wishes {
+		request.Wishes = append(request.Wishes, adminwire.WishOut(w))
+	}
+	if what.Spec != nil {
+		request.Text = string(what.Spec.JSON())
+	}
+	answer, err := question(ctx, r.client, adminv1.NewPlanningClient(r.client.rpc()).Foresee, request)
+	if err != nil {
+		return Outlook{}, err
+	}
+	seen, err := outlookIn(answer)
+	if err != nil {
+		return seen, fmt.Errorf("%w: %s: %w", ErrBadReply, r.client.Addr, err)
+	}
+	return seen, nil
+}
+
+func outlookIn(o *adminv1.Outlook) (in Outlook, err error) {
+	in = Outlook{Rest: o.GetRest(), Moved: []model.Moved{}, MoreSteps: int(o.GetMoreSteps()), MoreMoved: int(o.GetMoreMoved())}
+	in.Survival = survivalIn(o.GetSurvival())
+	if in.Steps, err = stepsIn(o.GetSteps()); err != nil {
+		return in, err
+	}
+	if in.Alarms, err = alarmsIn(o.GetAlarms()); err != nil {
+		return in, err
+	}
+	for _, m := range o.GetMoved() {
+		moved := model.Moved{From: processIn(m.GetFrom()), To: processIn(m.GetTo()), Cause: m.GetCause(), Lasted: m.GetLasted().AsDuration()}
+		if err := moved.Unit.UnmarshalText([]byte(m.GetUnit())); err != nil {
+			return in, err
+		}
+		if err := moved.Kind.UnmarshalText([]byte(m.GetKind())); err != nil {
+			return in, err
+		}
+		in.Moved = append(in.Moved, moved)
+	}
+	return in, nil
+}

@@ -67,19 +67,6 @@ func (s Status) Without(member string) error {
 	return &Loss{Of: LossOfMajority, Why: fmt.Sprintf("the majority and its state: %d of %d voters would remain (%s)", up, voters, strings.Join(append(away, member+" would stop"), ", "))}
 }
 
-// OkToStop implements the procedure of that name.
-func (a *planningAPI) OkToStop(ctx context.Context, r *adminv1.OkToStopRequest) (*adminv1.OkToStopResponse, error) {
-	losses, err := a.backend.Controls().OkToStop(ctx, r.GetMember())
-	if err != nil {
-		return nil, err
-	}
-	answer := &adminv1.OkToStopResponse{Ok: len(losses) == 0}
-	for _, l := range losses[:min(MostLosses, len(losses))] {
-		answer.Losses = append(answer.Losses, &adminv1.Loss{Of: l.Of, Unit: l.Unit, Why: l.Why})
-	}
-	return answer, nil
-}
-
 // OkToStop implements Controls.
 func (r remoteControls) OkToStop(ctx context.Context, member string) (losses []Loss, err error) {
 	answer, err := question(ctx, r.client, adminv1.NewPlanningClient(r.client.rpc()).OkToStop, &adminv1.OkToStopRequest{Member: member})

@@ -1,8 +1,6 @@
 package admin
 
 import (
-	"errors"
-	"reflect"
 	"strings"
 	"testing"
 )
@@ -30,21 +28,5 @@ func TestWhatWouldBeLost(t *testing.T) {
 				t.Errorf("%v, want %q", err, c.lost)
 			}
 		})
-	}
-}
-
-// TestAClientHearsWhatWouldBeLost, and of an empty answer that it is a yes.
-func TestAClientHearsWhatWouldBeLost(t *testing.T) {
-	d := &desk{losses: map[string][]Loss{"a1": {{Of: LossOfUnit, Unit: "pair", Why: "the last member that can run pair: b1 is silent"}, {Of: LossOfMajority, Why: "x"}}}}
-	c := serve(t, d).Controls()
-	if losses, err := c.OkToStop(t.Context(), "a1"); err != nil || !reflect.DeepEqual(losses, d.losses["a1"]) {
-		t.Errorf("%+v, %v", losses, err)
-	}
-	if losses, err := c.OkToStop(t.Context(), "b1"); err != nil || losses != nil {
-		t.Errorf("%+v, %v", losses, err)
-	}
-	d.err = ErrUnknownMember
-	if losses, err := c.OkToStop(t.Context(), "x1"); !errors.Is(err, ErrUnknownMember) || losses != nil {
-		t.Errorf("%+v, %v", losses, err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -92,7 +93,7 @@ func (o *output) next(ctx context.Context, unit model.Unit) (lines []Written, er
 	}
 	for _, line := range answer.GetLines() {
 		o.q.After = line.GetNumber()
-		if at := timeOf(line.GetAt()); at.After(o.from) {
+		if at := adminwire.TimeOf(line.GetAt()); at.After(o.from) {
 			lines = append(lines, Written{o.member, tail.Line{N: line.GetNumber(), At: at, Text: line.GetText()}})
 			o.last = at
 		}
@@ -144,7 +145,7 @@ func (o *output) lastLines(ctx context.Context, why model.Explanation) (lines []
 func (c Client) Lines(ctx context.Context, unit model.Unit, latest int) (lines []tail.Line, err error) {
 	answer, err := question(ctx, c, adminv1.NewJournalClient(c.rpc()).Log, &adminv1.LogRequest{Unit: unit.String(), Latest: uint32(max(latest, 0))})
 	for _, line := range answer.GetLines() {
-		lines = append(lines, tail.Line{N: line.GetNumber(), At: timeOf(line.GetAt()), Text: line.GetText()})
+		lines = append(lines, tail.Line{N: line.GetNumber(), At: adminwire.TimeOf(line.GetAt()), Text: line.GetText()})
 	}
 	return lines, err
 }

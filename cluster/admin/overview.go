@@ -1,14 +1,12 @@
 package admin
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
-	"slices"
+	"context"
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -31,25 +29,6 @@ func (s Selection) All() bool {
 // Names says whether a unit may be selected, by its name alone.
 func (s Selection) Names(unit string) bool {
 	return strings.HasPrefix(unit, s.Prefix) && (s.Group == "" || unit == s.Group || strings.HasPrefix(unit, s.Group+"/"))
-}
-
-// has says whether a unit is selected.
-func (s Selection) has(g Group) bool {
-	return s.Names(g.Name) && s.places(g) && (s.Phase == "" || g.Phase == s.Phase)
-}
-
-// places says whether a unit has a place where it is wanted.
-func (s Selection) places(g Group) bool {
-	wanted := func(name string) bool { return s.Member == "" || name == s.Member }
-	active, standby := g.Active != "" && wanted(g.Active), slices.ContainsFunc(g.Standby, wanted)
-	switch s.Role {
-	case app.Active.String():
-		return active
-	case app.Standby.String():
-		return standby
-	default:
-		return s.Member == "" || active || standby
-	}
 }
 
 // An Overview is a status whose size does not depend on how many units there are.
@@ -95,12 +74,6 @@ const (
 	Notice   = model.Notice   // nobody has to act
 )
 
-// CertificateAlarm is the name of the alarm that a member's certificate ends.
-const CertificateAlarm = model.AlarmCertificate
-
-// urgency orders severities. One that is not known is no less urgent than the others.
-var urgency = map[string]int{Critical: 1, Warning: 2, Notice: 3}
-
 // An Alarm is something that an operator should know, and what to do about it.
 type Alarm struct {
 	Severity string `json:"severity"`
@@ -123,124 +96,32 @@ func (a Alarm) Declared() Alarm {
 	return a
 }
 
-// Overlook summarizes a status and its alarms. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
-// names an unknown group, member or phase. Its time grows with the number of units, but the size of its result does not.
-func Overlook(s Status, alarms []Alarm, what Selection) (Overview, error) {
-	if err := what.check(s); err != nil {
-		return Overview{}, err
-	}
-	o, chosen := Overview{Status: s}, map[string]bool{}
-	for _, g := range s.Groups {
-		if what.has(g) {
-			o.Units++
-			if !what.All() {
-				group, _, _ := strings.Cut(g.Name, "/") // some alarms are about a group
-				chosen[g.Name], chosen[group] = true, true
-			}
-		}
-	}
-	o.count(what)
-	if !what.All() {
-		alarms = slices.DeleteFunc(slices.Clone(alarms), func(a Alarm) bool { return a.Unit != "" && !chosen[a.Unit] })
-	}
-	o.list(alarms, what, chosen)
-	o.Alarms = slices.Clone(alarms)
-	slices.SortStableFunc(o.Alarms, func(a, b Alarm) int { return cmp.Compare(urgency[a.Severity], urgency[b.Severity]) })
-	return o, nil
-}
-
-// count fills Members, Phases and Groups.
-func (o *Overview) count(what Selection) {
-	o.Members = make([]Load, len(o.Status.Members))
-	at, phases := map[string]*Load{}, map[string]int{}
-	for i, m := range o.Status.Members {
-		o.Members[i].Member = m.Name
-		at[m.Name] = &o.Members[i]
-	}
-	for _, g := range o.Status.Groups {
-		if !what.has(g) {
-			continue
-		}
-		phases[g.Phase]++
-		if o.Units > what.List {
-			o.countInGroup(g)
-		}
-		if l, known := at[g.Active]; known {
-			l.Active++
-		}
-		for _, name := range g.Standby {
-			if l, known := at[name]; known {
-				l.Standby++
-			}
-		}
-	}
-	for _, phase := range slices.Sorted(maps.Keys(phases)) {
-		o.Phases = append(o.Phases, Count{phase, phases[phase]})
-	}
-}
-
-// countInGroup counts a unit. The units of a group follow each other.
-func (o *Overview) countInGroup(unit Group) {
-	name, _, _ := strings.Cut(unit.Name, "/")
-	if n := len(o.Groups); n == 0 || o.Groups[n-1].Group != name {
-		if n == MostGroups {
-			return
-		}
-		o.Groups = append(o.Groups, GroupCount{Group: name})
-	}
-	c := &o.Groups[len(o.Groups)-1]
-	c.Units++
-	if unit.Phase == model.Running.String() {
-		c.Running++
-	}
-	if len(unit.Standby) > 0 {
-		c.WithStandby++
-	}
-}
-
-// check refuses a selection of what there is not, because an empty answer would look as if all were well.
-func (s Selection) check(status Status) error {
-	if s.Group != "" && !slices.ContainsFunc(status.Groups, Selection{Group: s.Group}.has) {
-		return fmt.Errorf("%w: %q", ErrUnknownGroup, s.Group)
-	}
-	if s.Prefix != "" && !slices.ContainsFunc(status.Groups, Selection{Prefix: s.Prefix}.has) {
-		return fmt.Errorf("%w: none begins with %q", ErrUnknownGroup, s.Prefix)
-	}
-	if s.Role != "" && s.Role != app.Active.String() && s.Role != app.Standby.String() {
-		return fmt.Errorf("%w: role %q: want active or standby", ErrBadRequest, s.Role)
-	}
-	if s.Member != "" && !slices.ContainsFunc(status.Members, func(m Member) bool { return m.Name == s.Member }) {
-		return fmt.Errorf("%w: %q", ErrUnknownMember, s.Member)
-	}
-	if phase := model.Unreported; s.Phase != "" && phase.UnmarshalText([]byte(s.Phase)) != nil {
-		return fmt.Errorf("%w: phase %q: want idle, starting, running, quiescing, quiesced, stopping, failed, completed or unknown", ErrBadRequest, s.Phase)
-	}
-	return nil
-}
-
-// list leaves in the status what is selected, or nothing of it if that is too much.
-func (o *Overview) list(alarms []Alarm, what Selection, chosen map[string]bool) {
-	s := &o.Status
-	if o.Listed = o.Units <= what.List; !o.Listed {
-		s.Groups, s.Instances, s.Alarms = []Group{}, []Instance{}, []string{}
-		return
-	}
-	if what.All() {
-		return
-	}
-	s.Groups = slices.DeleteFunc(slices.Clone(s.Groups), func(g Group) bool { return !what.has(g) })
-	s.Instances = slices.DeleteFunc(slices.Clone(s.Instances), func(i Instance) bool {
-		at := strings.LastIndexByte(i.Name, '/')
-		return at < 0 || !chosen[i.Name[:at]]
+// Overview returns a summary of the member's status. The error matches ErrUnknownGroup, ErrUnknownMember or ErrBadRequest for a
+// selection with an unknown name; otherwise it fails as Status does. The lists of the answer are never nil, except Groups.
+func (c Client) Overview(ctx context.Context, what Selection) (Overview, error) {
+	r, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Overview, &adminv1.OverviewRequest{
+		Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix, List: uint32(max(0, what.List)),
 	})
-	s.Alarms = Texts(alarms)
+	o := Overview{
+		Status: statusIn(r.GetStatus()), Units: int(r.GetUnits()), Listed: r.GetListed(),
+		Members: []Load{}, Phases: []Count{}, Alarms: []Alarm{},
+	}
+	for _, l := range r.GetMembers() {
+		o.Members = append(o.Members, Load{Member: l.GetMember(), Active: int(l.GetActive()), Standby: int(l.GetStandby())})
+	}
+	for _, c := range r.GetPhases() {
+		o.Phases = append(o.Phases, Count{Phase: c.GetPhase(), Units: int(c.GetUnits())})
+	}
+	for _, g := range r.GetGroups() {
+		o.Groups = append(o.Groups, GroupCount{Group: g.GetGroup(), Units: int(g.GetUnits()), Running: int(g.GetRunning()), WithStandby: int(g.GetWithStandby())})
+	}
+	o.Alarms = append(o.Alarms, alarmStatusesIn(r.GetAlarms())...)
+	return o, err
 }
 
-// Texts are the alarms as a Status has them.
-func Texts(alarms []Alarm) []string {
-	lines := make([]string, len(alarms))
-	for i, a := range alarms {
-		lines[i] = a.Text
+func alarmStatusesIn(alarms []*adminv1.AlarmStatus) (in []Alarm) {
+	for _, a := range alarms {
+		in = append(in, Alarm{Severity: a.GetSeverity(), Unit: a.GetUnit(), Text: a.GetText(), Remedy: a.GetRemedy(), Name: a.GetName(), Since: adminwire.TimeOf(a.GetSince()), Member: a.GetMember()})
 	}
-	return lines
+	return in
 }

@@ -1,11 +1,15 @@
 package admin
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
 // A Held is a role that a member has: what GET /active/UNIT and GET /standby/UNIT answer with status 200.
@@ -32,71 +36,38 @@ type Readiness struct {
 	Reason string `json:"reason,omitempty"`
 }
 
-// probes are the paths for balancers and for what supervises the process. They take GET, HEAD and OPTIONS, as HAProxy sends it.
-type probes struct{ backend Backend }
-
-func (p *probes) register(mux *http.ServeMux) {
-	for _, role := range []app.Role{app.Active, app.Standby} {
-		mux.HandleFunc("/"+role.String()+"/{unit...}", probe(func(r *http.Request) (int, any, error) {
-			most, err := lagOf(r)
-			if err != nil {
-				return 0, nil, err
-			}
-			held, err := p.backend.Role(r.PathValue("unit"), role)
-			switch lag := time.Duration(held.Lag) * time.Millisecond; {
-			case err != nil || most < 0:
-			case held.LagUnknown:
-				err = fmt.Errorf("%w: its lag is unknown", ErrNotHeld)
-			case lag > most:
-				err = fmt.Errorf("%w: it is %v behind", ErrNotHeld, lag)
-			}
-			return http.StatusOK, held, err
-		}))
-	}
-	mux.HandleFunc("/livez", probe(func(r *http.Request) (int, any, error) {
-		return http.StatusOK, Liveness{Alive: true}, p.backend.Alive(r.Context())
-	}))
-	mux.HandleFunc("/readyz", probe(func(r *http.Request) (int, any, error) {
-		if err := readiness(r.Context(), p.backend, r.URL.Query().Has("proven")); err != nil {
-			return http.StatusServiceUnavailable, Readiness{Member: p.backend.Name(), Reason: err.Error()}, nil
-		}
-		return http.StatusOK, Readiness{Member: p.backend.Name(), Ready: true}, nil
-	}))
+// Holds asks whether the member has a role for a unit, as a load balancer does. If not, the error matches ErrNotHeld.
+func (c Client) Holds(ctx context.Context, unit string, role app.Role) (held Held, err error) {
+	err = c.probe(ctx, "/"+role.String()+"/"+unit, &held)
+	return held, err
 }
 
-// lagOf reads how far behind a member may be; negative: as far as it is.
-func lagOf(r *http.Request) (time.Duration, error) {
-	text := r.URL.Query().Get("lag")
-	if text == "" {
-		return -1, nil
-	}
-	lag, err := time.ParseDuration(text)
-	if err != nil || lag < 0 {
-		return 0, fmt.Errorf("%w: lag: %q: want a duration such as 5s", ErrBadRequest, text)
-	}
-	return lag, nil
-}
+// Alive returns nil if the member does not hang. Errors: ErrNotAlive, ErrUnreachable.
+func (c Client) Alive(ctx context.Context) error { return c.probe(ctx, "/livez", new(Liveness)) }
 
-func probe(ask func(*http.Request) (status int, body any, err error)) http.HandlerFunc {
-	const allowed = "GET, HEAD, OPTIONS"
-	return func(w http.ResponseWriter, r *http.Request) {
-		switch r.Method {
-		case http.MethodGet, http.MethodHead, http.MethodOptions:
-		default:
-			w.Header().Set("Allow", allowed)
-			refuse(w, fmt.Errorf("%w: %s takes %s, not %s", ErrMethod, r.URL.Path, allowed, r.Method))
-			return
-		}
-		defer func() {
-			if p := recover(); p != nil {
-				refuse(w, fmt.Errorf("%w: %v", ErrInternal, p))
-			}
-		}()
-		status, body, err := ask(r)
-		if err != nil {
-			refuse(w, err)
-			return
-		}
-		answer(w, status, body)
+func (c Client) probe(ctx context.Context, path string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+	client, base := c.http()
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, base+path, nil)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrBadRequest, err)
 	}
+	answer, err := client.Do(r)
+	if err != nil {
+		return c.unanswered(err, ErrUnreachable)
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(answer.Body, adminwire.MaxHeaders))
+	if err != nil {
+		return c.unanswered(err, ErrUnreachable)
+	}
+	var refused Refusal
+	switch {
+	case answer.StatusCode == http.StatusOK && json.Unmarshal(body, into) == nil:
+		return nil
+	case json.Unmarshal(body, &refused) == nil && refused.Code != "":
+		return &refused
+	}
+	return fmt.Errorf("%w: %s", ErrBadReply, c.Addr)
 }

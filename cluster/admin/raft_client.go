@@ -3,11 +3,8 @@ package admin
 import (
 	"context"
 	"fmt"
-	"strings"
-	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
@@ -40,30 +37,6 @@ func (c Client) TransferLeadership(ctx context.Context, group, to string) (Trans
 	return Transfer{Group: t.GetGroup(), From: t.GetFrom(), Leader: t.GetLeader(), Term: t.GetTerm()}, err
 }
 
-// raftGroupOut is a group as it travels. A name that is no text is shown, and cannot be asked for.
-func raftGroupOut(g RaftGroup) *adminv1.RaftGroup {
-	out := &adminv1.RaftGroup{
-		Name: strings.ToValidUTF8(g.Name, "\ufffd"), Member: g.Member, Role: g.Role, Leader: g.Leader, Term: g.Term, Busy: g.Busy,
-		Version: uint32(g.Version), LatestVersion: uint32(g.LatestVersion), Waiters: uint64(g.Waiters), Timers: uint64(g.Timers),
-		Commit: g.Commit, Applied: g.Applied, Last: g.Last, LogEntries: uint64(g.LogEntries), LogBytes: uint64(g.LogBytes),
-		Snapshot: g.Snapshot, Hibernating: g.Hibernating, Calls: uint64(g.Calls), Dropped: g.Dropped, Kept: g.Kept,
-		Leases: g.Leases, Lease: millisOut(g.Lease), LeaderHeard: agoOut(g.LeaderHeard), Problems: g.Problems,
-	}
-	if !g.Time.IsZero() {
-		out.Time = timestamppb.New(g.Time)
-	}
-	for _, t := range g.NextTimers {
-		out.NextTimers = append(out.NextTimers, &adminv1.RaftTimer{Name: t.Name, At: timestamppb.New(t.At)})
-	}
-	for _, m := range g.Members {
-		out.Members = append(out.Members, &adminv1.RaftMember{
-			Name: m.Name, Incarnation: m.Incarnation, Voter: m.Voter, Learner: m.Learner, Witness: m.Witness, Linked: m.Linked,
-			Heard: agoOut(m.Heard), Log: m.Log, State: m.State, Sending: m.Sending, Next: m.Next, Inflight: uint64(m.Inflight), Leased: m.Leased,
-		})
-	}
-	return out
-}
-
 // raftGroupIn reads one. Its lists are never nil.
 func raftGroupIn(g *adminv1.RaftGroup) RaftGroup {
 	in := RaftGroup{
@@ -90,18 +63,30 @@ func raftGroupIn(g *adminv1.RaftGroup) RaftGroup {
 	return in
 }
 
-// agoOut is how many milliseconds ago something was as it travels; never is absent.
-func agoOut(n *int64) *durationpb.Duration {
-	if n == nil {
-		return nil
-	}
-	return durationpb.New(time.Duration(*n) * time.Millisecond)
-}
-
 func agoIn(d *durationpb.Duration) *int64 {
 	if d == nil {
 		return nil
 	}
 	n := d.AsDuration().Milliseconds()
 	return &n
+}
+
+// SetGroupVersion puts a version of a Raft group's behaviour into effect that has been in effect before. The group stays there until every
+// replica has a version that has never been in effect.
+func (c Client) SetGroupVersion(ctx context.Context, name string, version uint32) error {
+	_, err := order(ctx, c, adminv1.NewRaftRepairClient(c.rpc()).SetVersion, &adminv1.SetGroupVersionRequest{Group: name, Version: version})
+	return err
+}
+
+// AdoptGroupState replaces the state of every replica of a Raft group with that of one voter, which then leads.
+func (c Client) AdoptGroupState(ctx context.Context, name, from string) error {
+	_, err := order(ctx, c, adminv1.NewRaftRepairClient(c.rpc()).Adopt, &adminv1.AdoptStateRequest{Group: name, From: from})
+	return err
+}
+
+// RetireGroup takes a Raft group of a program off the cluster's list, so that gates, forecasts and alarms no longer count it. No data is
+// deleted. A member that opens the group afterwards lists it again.
+func (c Client) RetireGroup(ctx context.Context, name string) error {
+	_, err := order(ctx, c, adminv1.NewRaftListClient(c.rpc()).Retire, &adminv1.RetireRequest{Group: name})
+	return err
 }

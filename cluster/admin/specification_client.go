@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -73,4 +75,44 @@ func (r remoteSpecifications) AwaitVersion(ctx context.Context, number uint64) e
 			return err
 		}
 	}
+}
+
+func versionIn(v *adminv1.Version) spec.Version {
+	return spec.Version{Number: v.GetNumber(), Digest: v.GetDigest(), By: v.GetBy(), Why: v.GetWhy(), At: adminwire.TimeOf(v.GetAt()), Caller: adminwire.CallerIn(v.GetCaller())}
+}
+
+func appliedIn(a *adminv1.Applied) (in Applied, err error) {
+	in = Applied{Version: versionIn(a.GetVersion()), Changes: []spec.Change{}, GivesUp: survivalIn(a.GetGivesUp())}
+	for _, c := range a.GetChanges() {
+		in.Changes = append(in.Changes, spec.Change{
+			Kind: c.GetKind(), Name: c.GetName(), Field: c.GetField(), From: c.GetFrom(), To: c.GetTo(), Like: c.GetLike(),
+		})
+	}
+	if in.Steps, err = stepsIn(a.GetSteps()); err != nil {
+		return in, err
+	}
+	in.Alarms, err = alarmsIn(a.GetAlarms())
+	return in, err
+}
+
+func stepsIn(steps []*adminv1.Step) ([]model.Step, error) {
+	in := make([]model.Step, len(steps))
+	for i, s := range steps {
+		in[i].What, in[i].Why = s.GetWhat(), s.GetWhy()
+		if err := in[i].Unit.UnmarshalText([]byte(s.GetUnit())); err != nil {
+			return in, err
+		}
+	}
+	return in, nil
+}
+
+func alarmsIn(alarms []*adminv1.Alarm) ([]model.Alarm, error) {
+	in := make([]model.Alarm, len(alarms))
+	for i, a := range alarms {
+		in[i].Name, in[i].Why, in[i].Running = a.GetName(), a.GetWhy(), a.GetRunning()
+		if err := in[i].Unit.UnmarshalText([]byte(a.GetUnit())); err != nil {
+			return in, err
+		}
+	}
+	return in, nil
 }

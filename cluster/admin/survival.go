@@ -68,7 +68,7 @@ func GivenUp(before, after []Survival) (worse []Survival) {
 	return worse
 }
 
-// Finding returns the doctor's finding about a loss that the specification means to survive. Diagnose has the one about a single voter.
+// Finding returns the doctor's finding about a loss that the specification means to survive. A single voter is another finding.
 func (s Survival) Finding() (Alarm, bool) {
 	remedy := "for the reasons: gendac plan --if \"down " + s.Subject() + "\""
 	if s.Loses == LossOfMajority {
@@ -76,15 +76,6 @@ func (s Survival) Finding() (Alarm, bool) {
 	}
 	found := s.Loses != "" && !s.Planned && (s.Loses != LossOfMajority || s.Member == "")
 	return Alarm{Name: model.AlarmSinglePoint, Text: s.String(), Remedy: remedy}.Declared(), found
-}
-
-func survivalOut(all []Survival) (out []*adminv1.Survival) {
-	for _, s := range all {
-		out = append(out, &adminv1.Survival{
-			Member: s.Member, Label: s.Label, Value: s.Value, Loses: s.Loses, Units: uint32(s.Units), Why: s.Why, Planned: s.Planned, Unknown: s.Unknown,
-		})
-	}
-	return out
 }
 
 func survivalIn(all []*adminv1.Survival) (in []Survival) {

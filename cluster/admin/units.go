@@ -1,11 +1,13 @@
 package admin
 
 import (
+	"context"
+	"iter"
 	"time"
-)
 
-// PageSize is how many units a page has at most.
-const PageSize = 1000
+	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
+)
 
 // A Page is some of the units that were asked for.
 type Page struct {
@@ -28,16 +30,39 @@ type UnitMove struct {
 	Outage int64     `json:"outage_ms"` // for how long it stood still, or less if the event moved others, too
 }
 
-// PageOf leaves of the units that status has those that are selected, without their instances. On the first page, the error is that of Overlook.
-func PageOf(status Status, what Selection, after, next string) (Page, error) {
-	if err := what.check(status); err != nil && after == "" {
-		return Page{}, err
-	}
-	p := Page{Units: []Unit{}, Next: next}
-	for _, g := range status.Groups {
-		if what.has(g) {
-			p.Units = append(p.Units, Unit{Group: g})
+// Units yields the units that are selected, in the order of the specification. It asks for a page at a time, so that the units of different pages
+// are as they were at different moments. An error is the last that it yields: ErrUnknownGroup, ErrUnknownMember or ErrBadRequest if the selection
+// names what there is not, and otherwise as that of Status.
+func (c Client) Units(ctx context.Context, what Selection) iter.Seq2[Unit, error] {
+	return c.UnitsAfter(ctx, what, "")
+}
+
+// UnitsAfter is Units, and begins after the unit of that name; empty: with the first.
+func (c Client) UnitsAfter(ctx context.Context, what Selection, after string) iter.Seq2[Unit, error] {
+	return func(yield func(Unit, error) bool) {
+		request := &adminv1.UnitsRequest{Group: what.Group, Member: what.Member, Phase: what.Phase, Role: what.Role, Prefix: what.Prefix, After: after}
+		for {
+			page, err := question(ctx, c, adminv1.NewMemberClient(c.rpc()).Units, request)
+			if err != nil {
+				yield(Unit{}, err)
+				return
+			}
+			for _, u := range page.GetUnits() {
+				if !yield(unitStatusIn(u), nil) {
+					return
+				}
+			}
+			if request.After = page.GetNext(); request.After == "" {
+				return
+			}
 		}
 	}
-	return p, nil
+}
+
+func unitStatusIn(u *adminv1.UnitStatus) Unit {
+	in := Unit{Group: groupIn(u.GetPlace()), Instances: instancesIn(u.GetInstances())}
+	if m := u.GetMoved(); m != nil {
+		in.Moved = &UnitMove{At: adminwire.TimeOf(m.GetAt()), Kind: m.GetKind(), Cause: m.GetCause(), Outage: m.GetOutage().AsDuration().Milliseconds()}
+	}
+	return in
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/gdicttest"
@@ -25,12 +26,12 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // backend is a member with two dictionaries: the cluster's own, and one that its program has opened as shop.
 type backend struct {
-	admin.Backend
+	adminserver.Backend
 	own, shop *gdict.Dict
 }
 
 func (b *backend) Name() string                                { return "a1" }
-func (b *backend) Audit() admin.Audit                          { return b }
+func (b *backend) Audit() adminserver.Audit                    { return b }
 func (b *backend) Record(model.Call)                           {}
 func (b *backend) Calls(context.Context) ([]model.Call, error) { return nil, nil }
 func (b *backend) Dict() *gdict.Dict                           { return b.own }
@@ -52,10 +53,10 @@ type door struct {
 func (d *door) addr() string { return d.Listener.Addr().String() }
 
 // open serves a backend at another door.
-func open(t *testing.T, b admin.Backend, cuts func(n int64) bool) *door {
+func open(t *testing.T, b adminserver.Backend, cuts func(n int64) bool) *door {
 	t.Helper()
 	d := &door{cuts: cuts}
-	h := admin.Handler(b)
+	h := adminserver.Handler(b)
 	d.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if n := d.asked.Add(1); d.cuts != nil && d.cuts(n) {
 			h.ServeHTTP(httptest.NewRecorder(), r)

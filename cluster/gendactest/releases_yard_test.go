@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -142,7 +143,7 @@ func (y *yard) want(holds bool, format string, args ...any) {
 
 func urgentAlarms(m *Member) []string {
 	o, _ := m.core.Overview(admin.Selection{})
-	return admin.Texts(slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == admin.Notice }))
+	return adminserver.Texts(slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == admin.Notice }))
 }
 
 func (y *yard) wantAlarm(pattern string) {

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -35,10 +35,10 @@ func newAudit(n *Node) *audit {
 	return &audit{node: n, news: make(chan struct{}, 1), storing: make(chan struct{}, 1)}
 }
 
-// Audit implements admin.Backend.
-func (b backend) Audit() admin.Audit { return b.audit }
+// Audit implements adminserver.Backend.
+func (b backend) Audit() adminserver.Audit { return b.audit }
 
-// Record implements admin.Audit. Writes of the dictionary and calls of entities may be many, so the log has them as details.
+// Record implements adminserver.Audit. Writes of the dictionary and calls of entities may be many, so the log has them as details.
 func (a *audit) Record(c model.Call) {
 	level := slog.LevelInfo
 	if strings.HasPrefix(c.Procedure, "Dictionary/") || c.Procedure == "Entities/Call" {
@@ -77,7 +77,7 @@ func queued(waiting []model.Call, c model.Call) []model.Call {
 	return waiting
 }
 
-// Calls implements admin.Audit.
+// Calls implements adminserver.Audit.
 func (a *audit) Calls(context.Context) ([]model.Call, error) {
 	if err := a.node.Joined(); err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/operate/actortree"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -17,7 +18,7 @@ import (
 // backend is the member behind the admin API.
 type backend struct{ *Node }
 
-var _ admin.Prover = backend{}
+var _ adminserver.Prover = backend{}
 
 // Approve answers Releases/Approve of the admin API.
 func (b backend) Approve(ctx context.Context, revision string, lasts time.Duration) error {
@@ -27,16 +28,16 @@ func (b backend) Approve(ctx context.Context, revision string, lasts time.Durati
 	return nil
 }
 
-// Proven implements admin.Prover.
+// Proven implements adminserver.Prover.
 func (b backend) Proven() error { return b.core.Proven() }
 
-// Controls implements admin.Backend.
+// Controls implements adminserver.Backend.
 func (b backend) Controls() admin.Controls { return controls{b.Control()} }
 
-// Specifications implements admin.Backend.
+// Specifications implements adminserver.Backend.
 func (b backend) Specifications() admin.Specifications { return b.Control() }
 
-// Shutdown implements admin.Backend.
+// Shutdown implements adminserver.Backend.
 func (b backend) Shutdown(ctx context.Context, force bool) error {
 	if len(b.cfg.AdminListeners) > 0 && !force {
 		return fmt.Errorf("%w: the next request at its socket would start %s again; stop both: systemctl stop gendac.socket gendac.service",
@@ -45,7 +46,7 @@ func (b backend) Shutdown(ctx context.Context, force bool) error {
 	return b.Node.Shutdown(ctx, force)
 }
 
-// Journal implements admin.Backend.
+// Journal implements adminserver.Backend.
 func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, error] {
 	var instances []model.Instance
 	if of != (model.Unit{}) {
@@ -74,7 +75,7 @@ func (b backend) Journal(ctx context.Context, of model.Unit) iter.Seq2[[]byte, e
 	}
 }
 
-// Actors implements admin.Backend.
+// Actors implements adminserver.Backend.
 func (b backend) Actors(ctx context.Context, match string) admin.ActorTree {
 	return actortree.List(ctx, b.system, match, b.core.Trees()...)
 }
@@ -103,15 +104,15 @@ func (c controls) Events(ctx context.Context, since model.Since) iter.Seq2[model
 	}
 }
 
-// Overview implements admin.Backend.
+// Overview implements adminserver.Backend.
 func (b backend) Overview(what admin.Selection) (admin.Overview, error) { return b.core.Overview(what) }
 
-// Units implements admin.Backend.
+// Units implements adminserver.Backend.
 func (b backend) Units(what admin.Selection, after string) (admin.Page, error) {
 	return b.core.Units(what, after)
 }
 
-// OpenedDict implements admin.Backend.
+// OpenedDict implements adminserver.Backend.
 func (b backend) OpenedDict(name string) (dict *gdict.Dict, joined func() error, err error) {
 	return b.core.OpenedDict(name)
 }

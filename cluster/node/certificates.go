@@ -9,6 +9,8 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 // TLS names the files for mutual TLS: CertFile, KeyFile and CAFile. Both ends of a link present their CertFile, and accept certificates
@@ -20,7 +22,7 @@ type TLS = remoting.TLS
 // are the files of the links, unless it is given its own.
 func (c *Config) adminKeys() (*keyring.Ring, error) {
 	files := cmp.Or(c.AdminTLS, c.TLS)
-	isFar := func(addr string) bool { return !admin.IsLocal(addr) }
+	isFar := func(addr string) bool { return !adminserver.IsLocal(addr) }
 	if files == nil || !slices.ContainsFunc(append([]string{c.Admin}, c.AdminAlso...), isFar) {
 		return nil, nil
 	}
@@ -42,12 +44,12 @@ func (n *Node) openAdmin(until <-chan struct{}) error {
 	if err != nil {
 		return err
 	}
-	options := append(n.cfg.adminOptions(), admin.Counted(n.telemetry.Hooks.Requested))
+	options := append(n.cfg.adminOptions(), adminserver.Counted(n.telemetry.Hooks.Requested))
 	if keys != nil {
-		options = append(options, admin.Secured(keys))
+		options = append(options, adminserver.Secured(keys))
 		go keys.Watch(until, keyring.Poll, n.cfg.Logger)
 	}
-	n.admin, err = admin.Listen(n.cfg.Admin, options...)
+	n.admin, err = adminserver.Listen(n.cfg.Admin, options...)
 	return err
 }
 
@@ -90,7 +92,7 @@ func (n *Node) certificateAlarms() []admin.Alarm {
 		}
 	}
 	return []admin.Alarm{admin.Alarm{
-		Name: admin.CertificateAlarm, Since: since.UTC(), Text: n.cfg.Name + ": " + problem,
+		Name: model.AlarmCertificate, Since: since.UTC(), Text: n.cfg.Name + ": " + problem,
 		Remedy: "put new files in their place: the member reads them within seconds",
 	}.Declared()}
 }

@@ -58,7 +58,7 @@ func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	return c
 }
 
-// Examine implements admin.Backend.
+// Examine implements adminserver.Backend.
 func (b backend) Examine(ctx context.Context, only []string) []admin.Checkup {
 	n := b.Node
 	ctx, cancel := context.WithTimeout(ctx, checkupWithin)

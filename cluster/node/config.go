@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/page"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
@@ -84,20 +85,21 @@ type Config struct {
 	AgentCheck string
 	// Publisher shows this member's roles in a service catalogue: see consul.Publisher. Nil: they are in none.
 	Publisher roles.Publisher
-	// AdminHosts are further Host headers that the admin API answers to, beside loopback names: see admin.Hosts.
+	// AdminHosts are further Host headers that the admin API answers to, beside loopback names. For this and the following
+	// fields, see docs/operate/security.md.
 	AdminHosts []string
-	// AdminGroup is a group of the operating system that may use the admin API's Unix socket: see admin.SocketGroup.
+	// AdminGroup is a group of the operating system that may use the admin API's Unix socket.
 	AdminGroup string
-	// AdminAccess gives further groups of the operating system limited access to the Unix socket: see admin.SocketAccess.
+	// AdminAccess gives further groups of the operating system limited access to the Unix socket.
 	AdminAccess map[string]admin.Access
-	// AdminTokens requires a token from callers on a loopback address: see admin.WantTokens.
+	// AdminTokens requires a token from callers on a loopback address.
 	AdminTokens bool
-	// AdminAlso are further addresses of the admin API: see admin.Also.
+	// AdminAlso are further addresses of the admin API.
 	AdminAlso []string
 	// AdminListeners are further sockets of the admin API that a service manager holds open: see systemd.Listeners. With them the API
 	// refuses to stop the member, because the next request would start it again.
 	AdminListeners []net.Listener
-	// AdminTLS has the certificates for admin addresses beyond loopback: see admin.Secured. Default: TLS.
+	// AdminTLS has the certificates for admin addresses beyond loopback. Default: TLS.
 	AdminTLS *TLS
 	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/operate/observability.md.
 	Telemetry telemetry.Config
@@ -223,19 +225,19 @@ func (c *Config) fromSpec(own string) (member.Discovery, error) {
 // inheritAdmin adds the addresses of AdminListeners to those of the admin API.
 func (c *Config) inheritAdmin() {
 	if len(c.AdminListeners) > 0 {
-		all := admin.WithAddrsOf(append([]string{c.Admin}, c.AdminAlso...), c.AdminListeners)
+		all := adminserver.WithAddrsOf(append([]string{c.Admin}, c.AdminAlso...), c.AdminListeners)
 		c.Admin, c.AdminAlso = all[0], all[1:]
 	}
 }
 
-func (c *Config) adminOptions() []admin.Option {
-	options := []admin.Option{admin.Also(c.AdminAlso...), admin.Hosts(c.AdminHosts...), admin.SocketGroup(c.AdminGroup), admin.WithUI(page.New(c.Spec.Cluster))}
+func (c *Config) adminOptions() []adminserver.Option {
+	options := []adminserver.Option{adminserver.Also(c.AdminAlso...), adminserver.Hosts(c.AdminHosts...), adminserver.SocketGroup(c.AdminGroup), adminserver.WithUI(page.New(c.Spec.Cluster))}
 	for group, access := range c.AdminAccess {
-		options = append(options, admin.SocketAccess(group, access))
+		options = append(options, adminserver.SocketAccess(group, access))
 	}
-	options = append(options, admin.Inherited(c.AdminListeners...))
+	options = append(options, adminserver.Inherited(c.AdminListeners...))
 	if c.AdminTokens {
-		options = append(options, admin.WantTokens())
+		options = append(options, adminserver.WantTokens())
 	}
 	return options
 }

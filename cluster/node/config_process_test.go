@@ -12,7 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member/consul"
 )
 
@@ -23,8 +23,8 @@ func TestAStartThatWasRefusedCanBeRepeated(t *testing.T) {
 	cfg.Bind = closedAddress(t)
 	bad := cfg
 	bad.Admin = "0.0.0.0:0"
-	if _, err := Start(bad); !errors.As(err, new(*admin.AddressError)) {
-		t.Fatalf("%v, want an *admin.AddressError", err)
+	if _, err := Start(bad); !errors.As(err, new(*adminserver.AddressError)) {
+		t.Fatalf("%v, want an *adminserver.AddressError", err)
 	}
 	n, err := Start(cfg)
 	if err != nil {

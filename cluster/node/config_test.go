@@ -14,8 +14,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/bench/rig/porttest"
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/consul"
 	"github.com/gendac/gendac/cluster/member/static"
@@ -68,10 +68,10 @@ func mistakes(used string) map[string]mistake {
 			[]string{"192.0.2.1:7100"},
 		},
 		"a used address":       {func(c *Config) { c.Bind = used }, &remoting.AddressError{}, []string{used}},
-		"a used admin address": {func(c *Config) { c.Admin = used }, &admin.AddressError{}, []string{used}},
+		"a used admin address": {func(c *Config) { c.Admin = used }, &adminserver.AddressError{}, []string{used}},
 		"an admin address for everybody": {
 			func(c *Config) { c.Admin = "0.0.0.0:0" },
-			&admin.AddressError{},
+			&adminserver.AddressError{},
 			[]string{"0.0.0.0:0"},
 		},
 		"no certificate for the admin API": {
@@ -174,8 +174,8 @@ func refusedAs(t *testing.T, err error, m mistake) {
 		matches = errors.As(err, new(*remoting.AddressError))
 	case *remoting.ConfigError:
 		matches = errors.As(err, new(*remoting.ConfigError))
-	case *admin.AddressError:
-		matches = errors.As(err, new(*admin.AddressError))
+	case *adminserver.AddressError:
+		matches = errors.As(err, new(*adminserver.AddressError))
 	}
 	if !matches {
 		t.Errorf("%q is a %T, want a %T", err, err, m.is)

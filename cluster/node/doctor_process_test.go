@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -48,7 +49,7 @@ func TestTheDoctorFindsWhatIsWrongOnOtherMembers(t *testing.T) {
 		if err := errors.Join(err1, err2); err != nil {
 			t.Fatal(err)
 		}
-		return strings.Join(admin.Texts(admin.Diagnose(o, members, time.Now())), "\n")
+		return strings.Join(adminserver.Texts(adminserver.Diagnose(o, members, time.Now())), "\n")
 	}
 	finds := func(text string) {
 		t.Helper()

@@ -22,7 +22,7 @@ const (
 	farewell = 100 * time.Millisecond
 )
 
-// Drill implements admin.Backend.
+// Drill implements adminserver.Backend.
 func (b backend) Drill(ctx context.Context, f admin.Failure) error {
 	order, err := json.Marshal(f)
 	if err != nil {

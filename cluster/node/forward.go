@@ -6,19 +6,20 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 // forwardKind is a question of a caller of the admin API of another member.
 const forwardKind = "admin"
 
-// Forward implements admin.Backend.
+// Forward implements adminserver.Backend.
 func (b backend) Forward(ctx context.Context, member string, question []byte) ([]byte, error) {
 	return b.askOther(ctx, member, forwardKind, question)
 }
 
 // tellForwarded answers such a question.
 func (n *Node) tellForwarded() remoting.AnswerFunc {
-	answer := admin.Forwarded(backend{n})
+	answer := adminserver.Forwarded(backend{n})
 	return func(ctx context.Context, _ string, question []byte) ([]byte, error) { return answer(ctx, question) }
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -185,7 +186,7 @@ func TestAMemberJoinsAClusterThatHasOutgrownItsExpect(t *testing.T) {
 	s := newSite(t)
 	s.run(one, "a1")
 	s.whole(1)
-	api := httptest.NewServer(admin.Handler(backend{s.nodes["a1"]}))
+	api := httptest.NewServer(adminserver.Handler(backend{s.nodes["a1"]}))
 	defer api.Close()
 	next := s.changed("a1", func(next *spec.Spec) { next.Members = s.file(three...).Members })
 	if _, err := (admin.Client{Addr: api.Listener.Addr().String()}).Specifications().Apply(amply(t), next, admin.ApplyOptions{}); err != nil {

@@ -93,7 +93,7 @@ func (b backend) AdoptGroupState(ctx context.Context, name, from string) error {
 	return b.core.Groups.Adopt(ctx, name, from)
 }
 
-// Ready implements admin.Backend. Unlike Node.Ready, it also wants the listed groups open that need this member.
+// Ready implements adminserver.Backend. Unlike Node.Ready, it also wants the listed groups open that need this member.
 func (b backend) Ready(ctx context.Context) error {
 	if err := b.core.Ready(ctx); err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
@@ -49,7 +50,7 @@ type Node struct {
 	log       *tail.Lines
 	telemetry *telemetry.Recorder
 	session   member.Session
-	admin     *admin.Server
+	admin     *adminserver.Server
 	audit     *audit
 	balancers balancers
 	added     addedAlarms
@@ -107,7 +108,7 @@ func Start(cfg Config) (*Node, error) {
 func (n *Node) hooks() assembly.Hooks {
 	return assembly.Hooks{
 		Group: func(c *genleader.Config) {
-			if !admin.IsLocal(n.cfg.Bind) {
+			if !adminserver.IsLocal(n.cfg.Bind) {
 				c.BootstrapAfter *= 3 // a link between machines takes several round trips, and maybe a DNS look-up
 			}
 			happened := c.Event

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
 )
 
@@ -45,8 +45,8 @@ func TestARefusedAdminAddressComesFirst(t *testing.T) {
 	discovery := slowToRefuse{make(chan struct{})}
 	cfg := soloConfig(t, make(chan struct{}))
 	cfg.Discovery, cfg.Bind, cfg.Admin = discovery, listening, "192.0.2.1:7400"
-	if _, err := Start(cfg); !errors.As(err, new(*admin.AddressError)) {
-		t.Fatalf("%v, want an *admin.AddressError", err)
+	if _, err := Start(cfg); !errors.As(err, new(*adminserver.AddressError)) {
+		t.Fatalf("%v, want an *adminserver.AddressError", err)
 	}
 	select {
 	case <-discovery.asked:

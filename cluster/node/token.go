@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -16,13 +17,13 @@ import (
 // tokens are those of the cluster's dictionary.
 type tokens struct{ node *Node }
 
-// Tokens implements admin.Backend.
-func (b backend) Tokens() admin.Tokens { return tokens{b.Node} }
+// Tokens implements adminserver.Backend.
+func (b backend) Tokens() adminserver.Tokens { return tokens{b.Node} }
 
 // Now returns the cluster's time, by which tokens end.
 func (t tokens) Now() time.Time { return t.node.core.Clock().Now() }
 
-// Add implements admin.Tokens.
+// Add implements adminserver.Tokens.
 func (t tokens) Add(ctx context.Context, token model.Token) error {
 	err := store.AddToken(ctx, t.node.core.OwnDict(), token)
 	if errors.Is(err, gdict.ErrConflict) {
@@ -31,7 +32,7 @@ func (t tokens) Add(ctx context.Context, token model.Token) error {
 	return assembly.OrderError(err)
 }
 
-// Revoke implements admin.Tokens.
+// Revoke implements adminserver.Tokens.
 func (t tokens) Revoke(ctx context.Context, name string) error {
 	if _, err := t.node.core.OwnDict().Read(ctx, gdict.Linearizable); err != nil { // another member may have created it just now
 		return assembly.OrderError(err)
@@ -42,7 +43,7 @@ func (t tokens) Revoke(ctx context.Context, name string) error {
 	return assembly.OrderError(store.EraseToken(ctx, t.node.core.OwnDict(), name))
 }
 
-// Find implements admin.Tokens.
+// Find implements adminserver.Tokens.
 func (t tokens) Find(name string) (model.Token, error) {
 	token, there := store.Token(t.node.core.OwnDict(), name)
 	if there {
@@ -54,7 +55,7 @@ func (t tokens) Find(name string) (model.Token, error) {
 	return token, fmt.Errorf("%w: token %q", admin.ErrKeyNotFound, name)
 }
 
-// List implements admin.Tokens.
+// List implements adminserver.Tokens.
 func (t tokens) List() ([]model.Token, error) {
 	return store.Tokens(t.node.core.OwnDict()), t.node.Joined()
 }

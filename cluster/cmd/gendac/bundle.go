@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/redact"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
@@ -90,7 +91,7 @@ func (b *bundle) gather(ctx context.Context, c admin.Client) error {
 		return err
 	}
 	members, err := c.Examine(ctx)
-	b.add("doctor.json", map[string]any{"members": members, "findings": admin.Diagnose(o, members, b.at)}, err)
+	b.add("doctor.json", map[string]any{"members": members, "findings": adminserver.Diagnose(o, members, b.at)}, err)
 	b.ask(ctx, "specification.json", func(ctx context.Context) (any, error) {
 		_, s, err := c.Specifications().Version(ctx, 0)
 		return s, err

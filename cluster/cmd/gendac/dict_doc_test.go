@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/gdict/gdicttest"
 )
 
 // TestTheDocumentedSessionIsWhatHappens runs the session of docs/applications/gdict.md.
 func TestTheDocumentedSessionIsWhatHappens(t *testing.T) {
-	s, err := admin.NewServer("127.0.0.1:0", &keeper{Member: gdicttest.Start(t)})
+	s, err := adminserver.NewServer("127.0.0.1:0", &keeper{Member: gdicttest.Start(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/gdicttest"
 )
@@ -25,14 +26,14 @@ type keeper struct {
 	*gdicttest.Member
 }
 
-// Joined implements admin.Backend.
+// Joined implements adminserver.Backend.
 func (k *keeper) Joined() error { return nil }
 
 // keep starts a member and returns it and a function that runs "gendac dict" on it.
 func keep(t *testing.T) (*keeper, func(args ...string) (status int, stdout, stderr string)) {
 	t.Helper()
 	k := &keeper{Member: gdicttest.Start(t)}
-	s, err := admin.NewServer("127.0.0.1:0", k)
+	s, err := adminserver.NewServer("127.0.0.1:0", k)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +81,7 @@ func TestDictGetPrintsWhatPutStored(t *testing.T) {
 // TestDictIsSafeForAnyBytes: a value from stdin comes back byte for byte, and what is printed as lines stays one line each.
 func TestDictIsSafeForAnyBytes(t *testing.T) {
 	k, dict := keep(t)
-	s, err := admin.NewServer("127.0.0.1:0", k)
+	s, err := adminserver.NewServer("127.0.0.1:0", k)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -200,7 +201,7 @@ func (n *newcomer) Joined() error     { return fmt.Errorf("%w: %q is gathering",
 
 // TestDictIsNotEmptyBeforeThereIsOne: whoever asks a member that is not in its group yet is told, and gets no backup.
 func TestDictIsNotEmptyBeforeThereIsOne(t *testing.T) {
-	s, err := admin.NewServer("127.0.0.1:0", &newcomer{dict: gdict.New()})
+	s, err := adminserver.NewServer("127.0.0.1:0", &newcomer{dict: gdict.New()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -261,7 +262,7 @@ func TestDictWatchFollowsAndGoesOn(t *testing.T) {
 // TestDictWatchThatFailsSaysHowToGoOn: its member stops, and the line has the last revision that was shown whole.
 func TestDictWatchThatFailsSaysHowToGoOn(t *testing.T) {
 	k := &keeper{Member: gdicttest.Start(t)}
-	s, err := admin.NewServer("127.0.0.1:0", k)
+	s, err := adminserver.NewServer("127.0.0.1:0", k)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -285,7 +286,7 @@ func TestDictWatchThatFailsSaysHowToGoOn(t *testing.T) {
 // watched runs a watch until it has printed so many lines.
 func watched(t *testing.T, k *keeper, lines int, args ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	s, err := admin.NewServer("127.0.0.1:0", k)
+	s, err := adminserver.NewServer("127.0.0.1:0", k)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -380,7 +381,7 @@ func TestDictImportThatFailsSaysHowToGoOn(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "backup")
 	dictWorks(t, from, "export", name)
 	k := &keeper{Member: gdicttest.Start(t, gdict.MaxTotal(680_000))} // fewer than 68 entries
-	s, err := admin.NewServer("127.0.0.1:0", k)
+	s, err := adminserver.NewServer("127.0.0.1:0", k)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -391,7 +392,7 @@ func TestDictImportThatFailsSaysHowToGoOn(t *testing.T) {
 	}
 }
 
-// OpenedDict implements admin.Backend: the program has opened the same dictionary as shop.
+// OpenedDict implements adminserver.Backend: the program has opened the same dictionary as shop.
 func (k *keeper) OpenedDict(name string) (*gdict.Dict, func() error, error) {
 	if name != "shop" {
 		return nil, nil, fmt.Errorf("%w: %q", admin.ErrGroupNotOpen, name)

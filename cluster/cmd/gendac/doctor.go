@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
@@ -58,7 +59,7 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 			e.heard++
 		}
 	}
-	e.members, e.found = len(members), admin.Diagnose(o, members, time.Now())
+	e.members, e.found = len(members), adminserver.Diagnose(o, members, time.Now())
 	if o.Status.Leader == "" {
 		return e, nil
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -42,7 +43,7 @@ func (p player) Status() admin.Status {
 }
 
 func (p player) Overview(what admin.Selection) (admin.Overview, error) {
-	return admin.Overlook(p.Status(), p.alarms, what)
+	return adminserver.Overlook(p.Status(), p.alarms, what)
 }
 
 func (p player) Forward(ctx context.Context, member string, question []byte) ([]byte, error) {
@@ -51,7 +52,7 @@ func (p player) Forward(ctx context.Context, member string, question []byte) ([]
 			return nil, fmt.Errorf("%w: %s", admin.ErrSilent, member)
 		}
 	}
-	return admin.Forwarded(player{p.ensemble, member})(ctx, question)
+	return adminserver.Forwarded(player{p.ensemble, member})(ctx, question)
 }
 
 func (p player) Role(unit string, role app.Role) (admin.Held, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -30,7 +31,7 @@ another one without a gap.`,
 			if err := checkAdmin(cmd, addr); err != nil {
 				return err
 			}
-			from, err := admin.ParseSince(since, time.Now())
+			from, err := adminserver.ParseSince(since, time.Now())
 			if err != nil {
 				return usage("events: --since %q: want a duration such as 10m, a time such as 2026-01-02T15:04:05Z, or a position", since)
 			}

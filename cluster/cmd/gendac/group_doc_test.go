@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -38,7 +39,7 @@ func TestTheDocumentedGroupsAreWhatIsPrinted(t *testing.T) {
 		Name: "orders", Member: "a1", Role: "leader", Leader: "a1", Term: 2, Commit: 57, Applied: 57, Last: 57, LogEntries: 54,
 		LogBytes: 9120, Snapshot: 3, Kept: true, Members: []admin.RaftMember{a, b, w},
 	}
-	s, err := admin.NewServer("127.0.0.1:0", &example{council{groups: []admin.RaftGroup{cluster, orders}}})
+	s, err := adminserver.NewServer("127.0.0.1:0", &example{council{groups: []admin.RaftGroup{cluster, orders}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +72,7 @@ func TestThreeMembersRunOnOneMachine(t *testing.T) {
 			t.Errorf("%s: %v", line, err)
 		}
 		name, adminAddr := cmd.Flag("name").Value.String(), strings.Trim(cmd.Flag("admin").Value.String(), "[]")
-		if err := admin.CheckAddr(adminAddr, false); err != nil || spec.MustLoad(file).Members[name].Addr == "" {
+		if err := adminserver.CheckAddr(adminAddr, false); err != nil || spec.MustLoad(file).Members[name].Addr == "" {
 			t.Errorf("%s: no such member, or %v", line, err)
 		}
 		for _, addr := range []string{adminAddr, spec.MustLoad(file).Members[name].Addr} {

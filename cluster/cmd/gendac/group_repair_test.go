@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 // A repairingCouncil accepts every repair.
@@ -18,7 +19,7 @@ func (*repairingCouncil) AdoptGroupState(context.Context, string, string) error 
 func TestGroupCommandsNameWaitersAndTimers(t *testing.T) {
 	noon := time.Date(2027, 1, 2, 12, 0, 0, 0, time.UTC)
 	locks := admin.RaftGroup{Name: "locks", Role: "leader", Time: noon, Waiters: 3, Timers: 11, NextTimers: []admin.RaftTimer{{Name: "door", At: noon.Add(time.Second)}}}
-	s, err := admin.NewServer("127.0.0.1:0", &repairingCouncil{council{groups: []admin.RaftGroup{locks}}})
+	s, err := adminserver.NewServer("127.0.0.1:0", &repairingCouncil{council{groups: []admin.RaftGroup{locks}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 // council is a member whose groups the test writes.
@@ -42,7 +43,7 @@ func (c *council) TransferLeadership(_ context.Context, group, to string) (admin
 // on returns a function that runs "gendac group" on a member.
 func (c *council) on(t *testing.T) func(args ...string) (status int, stdout, stderr string) {
 	t.Helper()
-	s, err := admin.NewServer("127.0.0.1:0", c)
+	s, err := adminserver.NewServer("127.0.0.1:0", c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func (c *counter) Overview(what admin.Selection) (admin.Overview, error) {
 	return c.desk.Overview(what)
 }
 
-// Log implements admin.Backend: of its lines, the second is not kept any more.
+// Log implements adminserver.Backend: of its lines, the second is not kept any more.
 func (c *counter) Log() (lines *tail.Lines, incarnation uint64) {
 	lines = tail.New(400)
 	for _, line := range []string{strings.Repeat("x", 80), "level=INFO msg=running", strings.Repeat("y", 80), "level=WARN msg=slow"} {

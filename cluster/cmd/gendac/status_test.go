@@ -12,12 +12,13 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // window is a member whose status the test writes. A switchover swaps the pair after some questions. It refuses what it does not have.
 type window struct {
-	admin.Backend
+	adminserver.Backend
 	mu      sync.Mutex
 	status  admin.Status
 	alarms  []admin.Alarm // nil: those of the status
@@ -39,8 +40,8 @@ func (m *window) Status() admin.Status {
 	return m.status
 }
 
-func (m *window) Name() string       { return "a1" }
-func (m *window) Audit() admin.Audit { return m }
+func (m *window) Name() string             { return "a1" }
+func (m *window) Audit() adminserver.Audit { return m }
 
 func (m *window) Record(c model.Call) {
 	m.mu.Lock()
@@ -62,7 +63,7 @@ func (m *window) Overview(what admin.Selection) (admin.Overview, error) {
 			alarms = append(alarms, admin.Alarm{Text: text})
 		}
 	}
-	return admin.Overlook(s, alarms, what)
+	return adminserver.Overlook(s, alarms, what)
 }
 
 // Units has as many units on a page as a member.
@@ -72,11 +73,11 @@ func (m *window) Units(what admin.Selection, after string) (admin.Page, error) {
 		s.Groups = s.Groups[i+1:]
 	}
 	s.Groups = slices.DeleteFunc(slices.Clone(s.Groups), func(g admin.Group) bool { return !what.Names(g.Name) })
-	if len(s.Groups) > admin.PageSize {
-		s.Groups = s.Groups[:admin.PageSize]
-		next = s.Groups[admin.PageSize-1].Name
+	if len(s.Groups) > adminserver.PageSize {
+		s.Groups = s.Groups[:adminserver.PageSize]
+		next = s.Groups[adminserver.PageSize-1].Name
 	}
-	page, err := admin.PageOf(s, what, after, next)
+	page, err := adminserver.PageOf(s, what, after, next)
 	of := map[string][]admin.Instance{}
 	for _, i := range s.Instances {
 		unit := i.Name[:strings.LastIndexByte(i.Name, '/')]
@@ -122,9 +123,9 @@ func (s switching) Await(_ context.Context, id uint64) (model.Wish, error) {
 	return w, nil
 }
 
-func serve(t *testing.T, m admin.Backend) string {
+func serve(t *testing.T, m adminserver.Backend) string {
 	t.Helper()
-	s, err := admin.NewServer("127.0.0.1:0", m)
+	s, err := adminserver.NewServer("127.0.0.1:0", m)
 	if err != nil {
 		t.Fatal(err)
 	}

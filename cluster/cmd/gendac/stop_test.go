@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 func TestAStopWaitsUntilTheMembersPortIsClosed(t *testing.T) {
@@ -36,7 +37,7 @@ func (h *holder) Shutdown(ctx context.Context, _ bool) error {
 
 func TestARepeatedStopLeavesTimeForItsAnswer(t *testing.T) {
 	h := &holder{allowed: make(chan time.Duration, 100)}
-	s, err := admin.NewServer("127.0.0.1:0", h)
+	s, err := adminserver.NewServer("127.0.0.1:0", h)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -32,8 +33,8 @@ type desk struct {
 	interrupt func() // ends the command, as its user can
 }
 
-func (d *desk) Controls() admin.Controls { return d }
-func (d *desk) Tokens() admin.Tokens     { return &d.purse }
+func (d *desk) Controls() admin.Controls   { return d }
+func (d *desk) Tokens() adminserver.Tokens { return &d.purse }
 
 func (d *desk) OkToStop(context.Context, string) ([]admin.Loss, error) { return nil, nil }
 func (d *desk) Ready(context.Context) error                            { return nil }

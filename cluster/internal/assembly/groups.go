@@ -55,7 +55,7 @@ func groupsConfig(n *Member) usergroups.Config {
 	return cfg
 }
 
-// OpenedDict implements admin.Backend.
+// OpenedDict implements adminserver.Backend.
 func (n *Member) OpenedDict(name string) (dict *gdict.Dict, joined func() error, err error) {
 	group, open := n.OpenedGroup(name)
 	if !open || name == ClusterGroup {

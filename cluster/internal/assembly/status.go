@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -20,7 +21,7 @@ const InspectTimeout = 200 * time.Millisecond
 // Status implements node.Node.Status.
 func (n *Member) Status() admin.Status { return n.look(admin.Selection{}).whole() }
 
-// Overview implements admin.Backend.
+// Overview implements adminserver.Backend.
 func (n *Member) Overview(what admin.Selection) (admin.Overview, error) {
 	return n.look(what).overview(what)
 }
@@ -55,7 +56,7 @@ func (n *Member) look(what admin.Selection) sight {
 	cluster.Contents = n.contents.Describe(entries, n.cfg.Now())
 	s.alarms = n.exchange.WithHeard(facts.Status(cluster))
 	s.alarms = append(n.roster.blanks.alarms(s.view, s.problemSince), s.alarms...)
-	s.status.Alarms = admin.Texts(s.alarms)
+	s.status.Alarms = adminserver.Texts(s.alarms)
 	addProgress(&s.status, n.group, n.cfg.Name)
 	return s
 }

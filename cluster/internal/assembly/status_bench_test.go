@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -106,9 +107,9 @@ func BenchmarkForesee(b *testing.B) {
 // BenchmarkPage is a page of 1,000 units.
 func BenchmarkPage(b *testing.B) {
 	k := manyPairs(b, 100)
-	k.units = k.specification.Units.All[:admin.PageSize]
+	k.units = k.specification.Units.All[:adminserver.PageSize]
 	for b.Loop() {
-		if p, err := k.look().page(admin.Selection{}, "", "", nil); err != nil || len(p.Units) != admin.PageSize || len(p.Units[0].Instances) != 2 {
+		if p, err := k.look().page(admin.Selection{}, "", "", nil); err != nil || len(p.Units) != adminserver.PageSize || len(p.Units[0].Instances) != 2 {
 			b.Fatalf("%d units, %v", len(p.Units), err)
 		}
 	}

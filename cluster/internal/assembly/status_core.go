@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -69,7 +70,7 @@ func (k knowledge) look() sight {
 	s.status = admin.Status{
 		Cluster: k.specification.Spec.Cluster, Member: k.self.Name, Incarnation: k.self.Incarnation,
 		Leader: k.view.Leader.Name, Term: k.view.Term, Role: roleOf(k.view.Phase), AsOf: k.asOf.Round(0),
-		Spec: k.specification.Digest, Changing: k.view.Changing, Members: k.members(), Alarms: admin.Texts(s.alarms), Groups: make([]admin.Group, len(units)),
+		Spec: k.specification.Digest, Changing: k.view.Changing, Members: k.members(), Alarms: adminserver.Texts(s.alarms), Groups: make([]admin.Group, len(units)),
 	}
 	for i := range units {
 		s.status.Groups[i] = k.unit(&units[i], s.reports[units[i].Name])
@@ -85,7 +86,7 @@ func (s sight) whole() admin.Status {
 
 // overview is what is selected of the status. It lists instances only of the units that it lists.
 func (s sight) overview(what admin.Selection) (admin.Overview, error) {
-	o, err := admin.Overlook(s.status, s.alarms, what)
+	o, err := adminserver.Overlook(s.status, s.alarms, what)
 	if err != nil || !o.Listed {
 		return o, err
 	}

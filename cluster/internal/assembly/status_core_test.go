@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -280,7 +281,7 @@ func TestWhatDiscoveryLacksIsAnAlarm(t *testing.T) {
 	status := admin.Status{Members: []admin.Member{{Name: "a1"}, {Name: "b1"}}}
 	found := member.View{Members: []member.Member{{Name: "b1", Addr: "10.0.0.2:7100"}}, Err: errors.New("the token may not read")}
 	addDiscovery(&status, "consul here", found)
-	alarms := admin.Texts(fitness.DiscoveryAlarms(found, time.Time{}))
+	alarms := adminserver.Texts(fitness.DiscoveryAlarms(found, time.Time{}))
 	want := admin.Discovery{Kind: "consul here", Source: "unreachable", Err: "the token may not read"}
 	if status.Discovery != want || !slices.Equal(alarms, []string{"discovery: the token may not read"}) {
 		t.Errorf("got %+v, alarms %q", status.Discovery, alarms)

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -23,7 +23,7 @@ func TestTheStatusSaysHowTheClusterBeganAndThatItIsPaused(t *testing.T) {
 		"resumed":        {[]store.Wish{pause(7, store.Restorer, model.Withdrawn, "")}, "why", ""},
 		"records pruned": {[]store.Wish{pause(300, "ann", model.Withdrawn, "")}, "empty or from a restore", ""},
 	} {
-		origin, notice := originOf(c.wishes), strings.Join(admin.Texts(pauseNotices(c.wishes)), "\n")
+		origin, notice := originOf(c.wishes), strings.Join(adminserver.Texts(pauseNotices(c.wishes)), "\n")
 		if origin != c.origin || notice != c.notice {
 			t.Errorf("%s: %q, %q", name, origin, notice)
 		}

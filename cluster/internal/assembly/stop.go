@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -152,7 +153,7 @@ func (n *Member) Shutdown(ctx context.Context, force bool) error {
 			return err
 		}
 	}
-	admin.RecordNow(ctx) // later there may be no group to keep it
+	adminserver.RecordNow(ctx) // later there may be no group to keep it
 	go func() {
 		if err := n.Stop(context.Background(), true); err != nil {
 			n.cfg.Logger.Error("stop failed", slog.Any("err", err))

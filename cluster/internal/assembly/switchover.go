@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -22,7 +23,7 @@ func (n *Member) Switchover(ctx context.Context, group string) error {
 	if n.group.View().Leader == (genleader.Member{}) && !n.UpToDate(ctx, leaderWithin) {
 		return fmt.Errorf("%w: nothing was ordered", admin.ErrNoLeader)
 	}
-	call := admin.CallOf(ctx)
+	call := adminserver.CallOf(ctx)
 	w, err := n.Control().As(call.By, call.Why).beginSwitchover(ctx, unit)
 	if err != nil {
 		return err

@@ -211,7 +211,7 @@ func (t *trial) move(ctx context.Context, unit model.Unit, to, why string) model
 	return w
 }
 
-// Proven implements admin.Prover.
+// Proven implements adminserver.Prover.
 func (n *Member) Proven() error {
 	if reason := n.trial.pending.Load(); reason != nil {
 		return fitness.OnTrial(n.trial.revision, *reason).Err

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -23,7 +24,7 @@ func selected(units []spec.Unit, what admin.Selection, most int) (first []spec.U
 	return first, false
 }
 
-// Units implements admin.Backend. It costs time in the number of units of one page, and some for each name before them.
+// Units implements adminserver.Backend. It costs time in the number of units of one page, and some for each name before them.
 func (n *Member) Units(what admin.Selection, after string) (admin.Page, error) {
 	if err := n.thin.glance(); err != nil {
 		return admin.Page{}, err
@@ -36,7 +37,7 @@ func (n *Member) Units(what admin.Selection, after string) (admin.Page, error) {
 		}
 		all = all[i+1:]
 	}
-	units, more := selected(all, what, admin.PageSize)
+	units, more := selected(all, what, adminserver.PageSize)
 	if len(units) == 0 && after != "" {
 		return admin.Page{}, nil
 	}
@@ -49,7 +50,7 @@ func (n *Member) Units(what admin.Selection, after string) (admin.Page, error) {
 
 // page is what is selected of the units, with their instances.
 func (s sight) page(what admin.Selection, after, next string, history []model.Event) (admin.Page, error) {
-	p, err := admin.PageOf(s.status, what, after, next)
+	p, err := adminserver.PageOf(s.status, what, after, next)
 	moves := movesOf(history)
 	for i := range p.Units {
 		u := &p.Units[i]

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/systemd"
@@ -48,7 +49,7 @@ func (f nodeFlags) config(ctx context.Context, stderr io.Writer) (node.Config, e
 	if cfg.AdminListeners, err = systemd.Listeners(); err != nil {
 		return node.Config{}, usage("node: %w", err)
 	}
-	f.admin = admin.WithAddrsOf(slices.Concat(f.admin, f.adminAlso), cfg.AdminListeners)
+	f.admin = adminserver.WithAddrsOf(slices.Concat(f.admin, f.adminAlso), cfg.AdminListeners)
 	if cfg.AdminAccess, err = accessOf(f.adminAccess); err != nil {
 		return node.Config{}, err
 	}

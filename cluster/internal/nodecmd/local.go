@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/nodecmd/local"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 )
 
@@ -79,7 +80,7 @@ func (f nodeFlags) start(cfg node.Config) (*node.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		addrs := admin.WithAddrsOf(slices.Concat(free, f.adminAlso), cfg.AdminListeners)
+		addrs := adminserver.WithAddrsOf(slices.Concat(free, f.adminAlso), cfg.AdminListeners)
 		cfg.Admin, cfg.AdminAlso = addrs[0], addrs[1:]
 	}
 }

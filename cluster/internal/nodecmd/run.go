@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/cluster/systemd"
@@ -111,7 +111,7 @@ func elsewhere(err error) error {
 }
 
 func isAdminTaken(err error) bool {
-	_, isAdmin := errors.AsType[*admin.AddressError](err)
+	_, isAdmin := errors.AsType[*adminserver.AddressError](err)
 	return isAdmin && errors.Is(err, syscall.EADDRINUSE)
 }
 

@@ -3,7 +3,7 @@ package nodecmd
 import (
 	"os"
 
-	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 )
 
@@ -23,10 +23,10 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 	}
 	far := false
 	for _, addr := range f.admin {
-		if err := admin.CheckAddr(addr, cfg.AdminTLS != nil || cfg.TLS != nil); err != nil {
+		if err := adminserver.CheckAddr(addr, cfg.AdminTLS != nil || cfg.TLS != nil); err != nil {
 			return usage("node: --admin: %w", err)
 		}
-		far = far || !admin.IsLocal(addr)
+		far = far || !adminserver.IsLocal(addr)
 	}
 	if cfg.AdminTLS != nil && !far {
 		return usage("node: --admin-cert: for an address that other machines reach, and --admin has none: add --admin 0.0.0.0:PORT, or leave it out")

@@ -16,6 +16,7 @@ import (
 	"sync"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 const cookieName = "gendac"
@@ -23,7 +24,7 @@ const cookieName = "gendac"
 // Serve relays on addr, a loopback HOST:PORT, until ctx ends; then it returns nil. It calls offer with a link that lets one browser in, and
 // with a new one whenever that was used. The error matches admin.ErrBadRequest if addr is no loopback address.
 func Serve(ctx context.Context, addr string, member admin.Client, offer func(link string)) error {
-	if !admin.IsLocal(addr) || strings.HasPrefix(addr, admin.UnixPrefix) {
+	if !adminserver.IsLocal(addr) || strings.HasPrefix(addr, admin.UnixPrefix) {
 		return fmt.Errorf("%w: address %q: want a loopback HOST:PORT; from another machine, forward the port with ssh -L", admin.ErrBadRequest, addr)
 	}
 	proxy, err := proxyTo(member)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/gendactest/internal/platform"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 // The judge sees only what callers and operators see:
@@ -119,7 +120,7 @@ func (c *callers) lastError() error {
 // alarmsOn returns the alarms above a notice that name the group.
 func alarmsOn(p platform.Process) []string {
 	o, _ := p.Overview(admin.Selection{})
-	return admin.Texts(slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == admin.Notice || !strings.Contains(a.Text, group) }))
+	return adminserver.Texts(slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Severity == admin.Notice || !strings.Contains(a.Text, group) }))
 }
 
 // hasNoticeOfNoReply is all that a leader behaviour causes by NoReply outside a rollout, since an idle queue does the same.

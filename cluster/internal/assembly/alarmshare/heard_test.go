@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -31,11 +32,11 @@ func TestAlarmsOfOtherMembersAreMergedAndBounded(t *testing.T) {
 		"too many":             {nil, different, 11, "and 2 more alarms of these kinds on other members"},
 		"a file with a reason": {[]admin.Alarm{on("", model.AlarmFileNotApplied, "file")}, []admin.Alarm{on("m1", model.AlarmFileNotApplied, "file: why")}, 1, "file: why (on m1)"},
 	} {
-		if got := admin.Texts(withHeard(c.own, c.heard)); len(got) != c.count || got[len(got)-1] != c.last {
+		if got := adminserver.Texts(withHeard(c.own, c.heard)); len(got) != c.count || got[len(got)-1] != c.last {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
-	if got := admin.Texts(withHeard(nil, append(different, on("z", model.AlarmMessageParked, "parked")))); !slices.Contains(got, "parked (on z)") {
+	if got := adminserver.Texts(withHeard(nil, append(different, on("z", model.AlarmMessageParked, "parked")))); !slices.Contains(got, "parked (on z)") {
 		t.Errorf("many alarms of one kind hide another: %q", got)
 	}
 }

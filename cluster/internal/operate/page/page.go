@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 //go:embed static templates
@@ -64,7 +65,7 @@ var views = map[string]view{
 
 // A visit is one request for a view. Templates get it as their data.
 type visit struct {
-	admin.Visitor
+	adminserver.Visitor
 	Cluster string
 	View    string
 	Query   url.Values // of the URL and of a form
@@ -125,10 +126,10 @@ func (v *visit) Part(name string) (template.HTML, error) {
 	return template.HTML(bidiSpelled.Replace(b.String())), err
 }
 
-// New returns the page of the cluster of that name, for admin.WithUI.
-func New(cluster string) admin.UI {
+// New returns the page of the cluster of that name, for adminserver.WithUI.
+func New(cluster string) adminserver.UI {
 	open := make(chan struct{}, maxLive)
-	return func(w http.ResponseWriter, r *http.Request, who admin.Visitor) {
+	return func(w http.ResponseWriter, r *http.Request, who adminserver.Visitor) {
 		w.Header().Set("Content-Security-Policy", policy)
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Referrer-Policy", "same-origin")

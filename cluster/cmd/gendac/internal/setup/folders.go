@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 )
 
 // adminPortOffset is how far a member's admin port is above the port of its links: 7400 for 7100.
@@ -42,7 +43,7 @@ func (p *Plan) renderAs(folder, name, template string, mode fs.FileMode, pairs .
 // adminAddr is where a member serves operators. It is empty on loopback, where the admin API has no TLS and would be open to every user.
 func adminAddr(addr string) string {
 	host, port, err := splitAddr(addr)
-	if err != nil || admin.IsLocal(addr) {
+	if err != nil || adminserver.IsLocal(addr) {
 		return ""
 	}
 	return net.JoinHostPort(host, strconv.Itoa(port+adminPortOffset))
