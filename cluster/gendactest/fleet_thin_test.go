@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/model"
@@ -211,7 +212,7 @@ func TestAThinMemberThatIsCutOffTellsNothingOfUnitsThatItLacks(t *testing.T) {
 		}
 		defer c.run.net.impair(condition{stalls: 1}, ways...)()
 		for _, g := range web.core.Status().Groups { // it still believes in its leader
-			if g.Phase != model.Unreported.String() {
+			if g.Phase != record.Unreported.String() {
 				return fmt.Errorf("%s is %s", g.Name, g.Phase)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -140,7 +141,7 @@ func isKnownToRun(s *stay, leader *Member) bool {
 	}
 	started := 0
 	for _, r := range leader.core.Records().View(s.name.Unit).Reports {
-		if r.Member.Name == s.member.Name() && r.Epoch == s.start.Epoch && r.Phase != model.Starting {
+		if r.Member.Name == s.member.Name() && r.Epoch == s.start.Epoch && r.Phase != record.Starting {
 			started++
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/links/demand"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/model"
@@ -197,7 +198,7 @@ func (m *Member) observeAgent(c *agent.Config) {
 }
 
 // endsAs has the phases in which an application has ended by itself.
-var endsAs = map[model.Phase]causeKind{model.Failed: failed | givenUp, model.Completed: failed | completed}
+var endsAs = map[record.Phase]causeKind{record.Failed: failed | givenUp, record.Completed: failed | completed}
 
 // An exit is how a process ends.
 type exit uint8

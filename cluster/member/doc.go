@@ -1,4 +1,4 @@
-// Package member is not for users, unless they write a [Discovery] of their own: it finds the members of a cluster and their addresses.
+// Package member finds the members of a cluster and their addresses. Its subpackages have the discoveries, or you can write your own.
 //
 // A [Discovery] is joined once per process. The resulting [Session] announces this member to the others, renews that
 // announcement while the process lives, and delivers a [View] after each change.

@@ -3,9 +3,10 @@ package model
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/gendac/gendac/cluster/internal/enum"
 )
 
 // A Member is one incarnation of a member: one run of its process. Orders are given to incarnations, so that a member
@@ -52,39 +53,10 @@ const (
 var states = []string{Unknown: "unknown", Up: "up", Suspect: "suspect", Dead: "dead", Left: "left"}
 
 // String returns the state in small letters.
-func (s MemberState) String() string { return nameOf(states, s) }
+func (s MemberState) String() string { return enum.Name(states, s) }
 
 // MarshalText encodes the state as its name.
-func (s MemberState) MarshalText() ([]byte, error) { return encode(states, s) }
+func (s MemberState) MarshalText() ([]byte, error) { return enum.Encode(states, s) }
 
 // UnmarshalText accepts exactly the names that MarshalText writes.
-func (s *MemberState) UnmarshalText(text []byte) error { return decode(states, text, s) }
-
-// A MemberStatus is a member incarnation and what is known about it.
-type MemberStatus struct {
-	Member Member      `json:"member"`
-	State  MemberState `json:"state"`
-}
-
-func nameOf[T ~uint8](names []string, v T) string {
-	if int(v) < len(names) {
-		return names[v]
-	}
-	return fmt.Sprintf("%T(%d)", v, uint8(v))
-}
-
-func encode[T ~uint8](names []string, v T) ([]byte, error) {
-	if int(v) >= len(names) {
-		return nil, fmt.Errorf("model: %T(%d) has no name", v, uint8(v))
-	}
-	return []byte(names[v]), nil
-}
-
-func decode[T ~uint8](names []string, text []byte, v *T) error {
-	i := slices.Index(names, string(text))
-	if i < 0 {
-		return fmt.Errorf("model: %q is no %T", text, *v)
-	}
-	*v = T(i)
-	return nil
-}
+func (s *MemberState) UnmarshalText(text []byte) error { return enum.Decode(states, text, s) }

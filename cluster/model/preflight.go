@@ -13,20 +13,3 @@ type Timeouts struct {
 func (t Timeouts) Longest(other Timeouts) Timeouts {
 	return Timeouts{max(t.Start, other.Start), max(t.Stop, other.Stop), max(t.Monitor, other.Monitor)}
 }
-
-// A Preflight is what a member has found out about an application without starting it.
-type Preflight struct {
-	Problem  string   `json:"problem,omitempty"` // why a start would fail; empty if nothing is known against it
-	Timeouts Timeouts `json:"timeouts,omitzero"`
-}
-
-// CannotStart says why an application of a group would not start on the member; empty if nothing is known against it.
-func (p *Program) CannotStart(group, application string) string {
-	if p == nil || len(p.Unable) == 0 {
-		return ""
-	}
-	if why := p.Unable[application]; why != "" {
-		return why
-	}
-	return p.Unable[group+"/"+application]
-}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/gendac/gendac/cluster/internal/enum"
 )
 
 // A Wish is what an operator or a program has asked of the cluster, as a record that outlives every leader. Some stand until
@@ -93,13 +95,13 @@ var asked = []string{
 }
 
 // String returns the word for it.
-func (a Asked) String() string { return nameOf(asked, a) }
+func (a Asked) String() string { return enum.Name(asked, a) }
 
 // MarshalText encodes it as its word.
-func (a Asked) MarshalText() ([]byte, error) { return encode(asked, a) }
+func (a Asked) MarshalText() ([]byte, error) { return enum.Encode(asked, a) }
 
 // UnmarshalText accepts exactly the words that MarshalText writes.
-func (a *Asked) UnmarshalText(text []byte) error { return decode(asked, text, a) }
+func (a *Asked) UnmarshalText(text []byte) error { return enum.Decode(asked, text, a) }
 
 // Stands says whether such a wish holds until it is taken back.
 func (a Asked) Stands() bool {
@@ -128,13 +130,13 @@ const (
 var wishStates = []string{Open: "open", Done: "done", Refused: "refused", TimedOut: "timed-out", Superseded: "superseded", Withdrawn: "withdrawn"}
 
 // String returns the state in small letters.
-func (s WishState) String() string { return nameOf(wishStates, s) }
+func (s WishState) String() string { return enum.Name(wishStates, s) }
 
 // MarshalText encodes the state as its name.
-func (s WishState) MarshalText() ([]byte, error) { return encode(wishStates, s) }
+func (s WishState) MarshalText() ([]byte, error) { return enum.Encode(wishStates, s) }
 
 // UnmarshalText accepts exactly the names that MarshalText writes.
-func (s *WishState) UnmarshalText(text []byte) error { return decode(wishStates, text, s) }
+func (s *WishState) UnmarshalText(text []byte) error { return enum.Decode(wishStates, text, s) }
 
 // Holds says whether the wish still has a say.
 func (w Wish) Holds() bool { return w.State == Open || w.State == Done && w.What.Stands() }

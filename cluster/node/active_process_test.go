@@ -15,7 +15,7 @@ import (
 )
 
 // A clerk answers each call with the name of its member.
-type clerk struct{ recorder }
+type clerk struct{ diary }
 
 func (c *clerk) Receive(_ *app.Context, msg any) {
 	if call, is := msg.(*process.Request); is {
@@ -27,7 +27,7 @@ func (c *clerk) Receive(_ *app.Context, msg any) {
 func TestACallFindsTheActiveOne(t *testing.T) {
 	c := newCluster(t)
 	c.apps = func(member string) app.Registry {
-		return app.Registry{"switch": func() app.App { return &clerk{recorder{member: member, log: c.log}} }}
+		return app.Registry{"switch": func() app.App { return &clerk{diary{member: member, log: c.log}} }}
 	}
 	c.start("a1", "b1", "w1")
 	ask := func(from string) string {

@@ -12,8 +12,8 @@ import (
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
+	"github.com/gendac/gendac/cluster/internal/operate/recorder"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/cluster/telemetry"
 )
 
 // TestTheEndOfTheAdminCertificateIsTold to whoever asks the member how it is, until the files are replaced. One that has ended is refused at the
@@ -26,7 +26,7 @@ func TestTheEndOfTheAdminCertificateIsTold(t *testing.T) {
 	soon := until(time.Now().Add(time.Minute))
 	n := &Node{
 		cfg:      Config{Name: "a1", Spec: new(spec.Spec), Admin: "0.0.0.0:0", AdminTLS: soon, Logger: slog.New(slog.DiscardHandler), now: time.Now},
-		remoting: new(remoting.Remoting), telemetry: new(telemetry.Recorder),
+		remoting: new(remoting.Remoting), telemetry: new(recorder.Recorder),
 	}
 	if err := n.openAdmin(t.Context().Done()); err != nil {
 		t.Fatal(err)

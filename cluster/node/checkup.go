@@ -11,8 +11,8 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -35,7 +35,7 @@ func (n *Node) tellCheckup(ctx context.Context, _ string, _ []byte) ([]byte, err
 
 func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
-		Member: n.cfg.Name, Program: model.NewProgram(nil, false).Version, Spec: n.core.Specification().Number, Timing: n.core.Specification().Spec.Timing.OfLeases(),
+		Member: n.cfg.Name, Program: record.NewProgram(nil, false).Version, Spec: n.core.Specification().Number, Timing: n.core.Specification().Spec.Timing.OfLeases(),
 		Alarms: n.core.Findings(), Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
 	}
 	c.Alarms = append(c.Alarms, n.restartAlarms(ctx)...)

@@ -15,8 +15,8 @@ import (
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/actors/plumbing/clients"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/driver"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -37,7 +37,7 @@ func (c *Config) runCommands(given Config, outlived *survivors) agent.Preflight 
 	given.DataDir = c.DataDir
 	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), outlived.add}
 	outlived.ofFormer = osproc.WatchSurvivors(run.sockets)
-	c.guardDir = model.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
+	c.guardDir = record.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
 		if client := clients.In(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {
 			c.Logger.Warn("killing the command does not end its service, so two can be active at once: give it an on_stop", slog.String("command", client))
@@ -66,10 +66,10 @@ func isDriven(a spec.Application) bool {
 }
 
 // preflight implements agent.Preflight. A driver that gives no answer is no problem: its probe shows that.
-func (c commands) preflight(ctx context.Context, a spec.Application, at app.Site, prepared bool) (found model.Preflight) {
+func (c commands) preflight(ctx context.Context, a spec.Application, at app.Site, prepared bool) (found record.Preflight) {
 	cfg := c.config(a.Expanded())
 	if err := cfg.Preflight(prepared); err != nil {
-		return model.Preflight{Problem: err.Error()}
+		return record.Preflight{Problem: err.Error()}
 	}
 	action := "preflight"
 	if prepared {

@@ -16,11 +16,11 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/page"
 	"github.com/gendac/gendac/cluster/member"
 	"github.com/gendac/gendac/cluster/member/static"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/roles"
 	"github.com/gendac/gendac/cluster/spec"
@@ -117,7 +117,7 @@ type Config struct {
 	now       func() time.Time // the wall clock; tests replace it
 	addressed bool             // the specification says where the members are
 	joined    bool             // the specification is not the user's
-	guardDir  model.GuardDir   // zero unless Process is the default
+	guardDir  record.GuardDir  // zero unless Process is the default
 }
 
 // An Error says which field of a Config cannot be used.

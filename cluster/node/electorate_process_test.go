@@ -28,7 +28,7 @@ func TestSevenMembersHaveFiveVotersAndTwoLearners(t *testing.T) {
 		if cfg.Spec, err = spec.Parse([]byte(sevenSpec)); err != nil {
 			t.Fatal(err)
 		}
-		cfg.Apps = app.Registry{"switch": func() app.App { return &recorder{member: name, log: c.log} }}
+		cfg.Apps = app.Registry{"switch": func() app.App { return &diary{member: name, log: c.log} }}
 		if c.nodes[name], err = Start(cfg); err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -47,7 +48,7 @@ func (n *Node) fence(ctx context.Context, f planner.Fence, command []string) err
 	case ctx.Err() != nil:
 		err = errors.New("it had not ended when the lease had, or within fence_timeout, and was killed")
 	}
-	if text := model.OneLine(said.String()); text != "" {
+	if text := record.OneLine(said.String()); text != "" {
 		err = fmt.Errorf("%w: %s", err, text)
 	}
 	return fmt.Errorf("%s: %w", command[0], err) // viewers read this, and the arguments may have a password

@@ -8,9 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/control/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/memberguard"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
@@ -22,8 +23,8 @@ func (n *Node) startGuard() (seal string) {
 	if n.cfg.Unguarded {
 		return ""
 	}
-	secret := guard.NewSecret()
-	g, err := guard.Start(guard.Config{
+	secret := memberguard.NewSecret()
+	g, err := memberguard.Start(memberguard.Config{
 		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
 		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram, StateDir: n.cfg.guardDir.Path,
 	})
@@ -50,7 +51,7 @@ func (n *Node) dismissGuard(stopped bool) {
 
 // isInContact reports whether the leader counts a process as up.
 func isInContact(core *assembly.Member, member model.Member) bool {
-	return slices.Contains(core.Records().Membership().Members, model.MemberStatus{Member: member, State: model.Up})
+	return slices.Contains(core.Records().Membership().Members, record.MemberStatus{Member: member, State: model.Up})
 }
 
 // hearListeners takes a guard's report of its member's survivors. A member that is in contact raises that alarm itself, and knows whether
@@ -81,7 +82,7 @@ func hearLastStop(ctx context.Context, core *assembly.Member, from string, about
 		Holds:     !specified || application.HoldsFailedStop(),
 	}
 	var verdict laststop.Verdict
-	err := store.AmendReport(ctx, core.OwnDict(), member, claim.Instance, func(order model.Order, report model.Report) *model.Report {
+	err := store.AmendReport(ctx, core.OwnDict(), member, claim.Instance, func(order record.Order, report record.Report) *record.Report {
 		facts.Order, facts.Report = order, report
 		verdict = laststop.Judge(claim, facts)
 		return verdict.Report

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
-	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/control/laststop"
+	"github.com/gendac/gendac/cluster/internal/control/memberguard"
 	"github.com/gendac/gendac/cluster/internal/links/join"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
@@ -16,7 +16,7 @@ import (
 // links is the assembly.Transport over sockets.
 type links struct {
 	*remoting.Remoting
-	guard *guard.Guard // nil: there is none
+	guard *memberguard.Guard // nil: there is none
 	lease func() time.Duration
 }
 

@@ -14,17 +14,17 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/memberguard"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
+	"github.com/gendac/gendac/cluster/internal/operate/recorder"
 	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/telemetry"
 )
 
 const (
@@ -46,9 +46,9 @@ type Node struct {
 	core      *assembly.Member
 	system    *actor.ActorSystem // its own, or Config.System
 	remoting  *remoting.Remoting
-	guard     *guard.Guard // nil: there is none
+	guard     *memberguard.Guard // nil: there is none
 	log       *tail.Lines
-	telemetry *telemetry.Recorder
+	telemetry *recorder.Recorder
 	session   member.Session
 	admin     *adminserver.Server
 	audit     *audit
@@ -83,7 +83,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, survivors: outlived}
 	n.keepLog()
-	if n.telemetry, err = telemetry.New(cfg.Telemetry, cfg.Spec, cfg.Name, n.cfg.Logger); err != nil {
+	if n.telemetry, err = recorder.New(cfg.Telemetry, cfg.Spec, cfg.Name, n.cfg.Logger); err != nil {
 		return nil, err
 	}
 	n.cfg.Logger = n.telemetry.Logger()

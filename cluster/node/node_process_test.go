@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -120,7 +121,7 @@ func TestTheLastOneShowsThatItHasStopped(t *testing.T) {
 		s := c.nodes["a1"].Status()
 		g, _ := s.Group("pair")
 		i, _ := s.Instance("pair/switch", "a1")
-		return s.Leader == "" && i.Phase == "idle" && i.Err == appctrl.LeaseLost && g.Phase == model.Unreported.String() && !s.AsOf.IsZero()
+		return s.Leader == "" && i.Phase == "idle" && i.Err == appctrl.LeaseLost && g.Phase == record.Unreported.String() && !s.AsOf.IsZero()
 	})
 	c.eventually("a1 says whom it misses", func() bool {
 		alarms := c.nodes["a1"].Status().Alarms

@@ -41,8 +41,8 @@ groups:
   - {name: pair, members: [a1, b1], pair: {active: [switch], standby: [switch]}}
 `
 
-// recorder is an application that keeps a count over handovers and writes down every role it enters.
-type recorder struct {
+// diary is an application that keeps a count over handovers and writes down every role it enters.
+type diary struct {
 	app.Defaults
 	member string
 	log    *journal
@@ -67,12 +67,12 @@ func (j *journal) all() []string {
 
 func (j *journal) has(line string) bool { return slices.Contains(j.all(), line) }
 
-func (r *recorder) Start(_ *app.Context, s app.Start) error {
+func (r *diary) Start(_ *app.Context, s app.Start) error {
 	r.log.add(fmt.Sprintf("%s %v %v e%d %q", r.member, s.Role, s, s.Epoch, s.Handover))
 	return nil
 }
 
-func (r *recorder) Stop(*app.Context) ([]byte, error) { return []byte("from " + r.member), nil }
+func (r *diary) Stop(*app.Context) ([]byte, error) { return []byte("from " + r.member), nil }
 
 type cluster struct {
 	t     *testing.T
@@ -111,7 +111,7 @@ func (c *cluster) config(name string) Config {
 	if c.data != "" {
 		data = filepath.Join(c.data, name)
 	}
-	apps := app.Registry{"switch": func() app.App { return &recorder{member: name, log: c.log} }}
+	apps := app.Registry{"switch": func() app.App { return &diary{member: name, log: c.log} }}
 	if c.apps != nil {
 		apps = c.apps(name)
 	}

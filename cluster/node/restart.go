@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -23,7 +24,7 @@ func (n *Node) restartAlarms(ctx context.Context) []admin.Alarm {
 	case err := <-checked:
 		if err != nil && ctx.Err() == nil {
 			return []admin.Alarm{admin.Alarm{
-				Name: model.AlarmCannotRestart, Text: "it could not start again: " + model.OneLine(err.Error()), Remedy: "correct that before the member stops",
+				Name: model.AlarmCannotRestart, Text: "it could not start again: " + record.OneLine(err.Error()), Remedy: "correct that before the member stops",
 			}.Declared()}
 		}
 	}

@@ -21,7 +21,7 @@ func startAlone(t *testing.T) (*Node, *spec.Spec) {
 	t.Helper()
 	given, err := spec.Parse([]byte("{cluster: c, members: {a: {addr: '" + rig.Addr(t) + "'}}, applications: {d: {config: {k: [v]}}}, groups: [{name: g, copies: 2, run: [d]}]}"))
 	rig.Check(t, err)
-	n, err := Start(Config{Name: "a", Spec: given, InMemory: true, Apps: app.Registry{"d": func() app.App { return &recorder{log: &journal{}} }}})
+	n, err := Start(Config{Name: "a", Spec: given, InMemory: true, Apps: app.Registry{"d": func() app.App { return &diary{log: &journal{}} }}})
 	rig.Check(t, err)
 	t.Cleanup(func() { _ = n.Shutdown(amply(t), true) })
 	rig.Check(t, n.Control().AwaitVersion(amply(t), 1))

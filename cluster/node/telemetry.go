@@ -8,11 +8,11 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/assembly"
-	"github.com/gendac/gendac/cluster/telemetry"
+	"github.com/gendac/gendac/cluster/internal/operate/recorder"
 )
 
 func (n *Node) startTelemetry() error {
-	return n.telemetry.Start(telemetry.Sources{
+	return n.telemetry.Start(recorder.Sources{
 		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.core.Specification,
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: assembly.Severity, Alarms: n.core.CountAlarms, MemberAlarms: n.memberAlarms,
@@ -22,10 +22,10 @@ func (n *Node) startTelemetry() error {
 	})
 }
 
-func (n *Node) memberAlarms() (alarms []telemetry.Alarm) {
+func (n *Node) memberAlarms() (alarms []recorder.Alarm) {
 	for _, a := range n.core.MemberAlarms() {
 		group, _, _ := strings.Cut(a.Unit, "/")
-		alarms = append(alarms, telemetry.Alarm{Group: group, Name: a.Name, Severity: a.Severity})
+		alarms = append(alarms, recorder.Alarm{Group: group, Name: a.Name, Severity: a.Severity})
 	}
 	return alarms
 }

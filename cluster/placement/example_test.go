@@ -3,6 +3,7 @@ package placement_test
 import (
 	"fmt"
 
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
 	"github.com/gendac/gendac/cluster/placement"
 )
 
@@ -22,6 +23,6 @@ func Example() {
 	withDisk := func(name, disk string) placement.Available {
 		return placement.Available{Name: name, Label: func(string) string { return disk }}
 	}
-	fmt.Println(placement.Ask(onSSD, placement.Request{Candidates: []placement.Available{withDisk("m1", "hdd"), withDisk("m2", "ssd")}}))
+	fmt.Println(ranking.Ask(onSSD, placement.Request{Candidates: []placement.Available{withDisk("m1", "hdd"), withDisk("m2", "ssd")}}))
 	// Output: [m2] <nil>
 }

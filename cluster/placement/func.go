@@ -1,10 +1,8 @@
 package placement
 
-import "fmt"
-
 // A Func is a program's own way to place the units of a group. It returns the names of the candidates that may have the place, best
 // first; who is left out does not get it. It must be pure: equal requests have equal answers, and it waits for nothing, since all
-// planning waits for it: a member gives it up after Patience. Its answer decides only where a unit goes, and never when.
+// planning waits for it: a member gives it up after a second. Its answer decides only where a unit goes, and never when.
 type Func func(Request) []string
 
 // A Request asks who should get one place of a unit.
@@ -12,7 +10,7 @@ type Request struct {
 	Group, Unit string
 	Standby     bool        // a standby place; else the active one
 	Active      string      // with Standby: the member that is active for the unit
-	Candidates  []Available // members that may have the place now, best first by the order of this package
+	Candidates  []Available // members that may have the place now, best first by the default order
 }
 
 // An Available is a member that could hold a place, and what is known of it.
@@ -26,30 +24,4 @@ type Available struct {
 	Label    func(name string) string   // the value of that label; empty: it has none
 	Capacity func(dimension string) int // what it has of that
 	Used     func(dimension string) int // and how much of it is in use
-}
-
-// Ask returns the answer of a function that may be wrong: one that panics, or names nobody who was asked about, or somebody twice, is an
-// error.
-func Ask(f Func, r Request) (names []string, err error) {
-	defer func() {
-		switch why := recover(); why {
-		case nil:
-		case errHangs: // the very value with which Bounded panics
-			names, err = nil, errHangs
-		default:
-			names, err = nil, fmt.Errorf("it panicked: %v", why)
-		}
-	}()
-	open := make(map[string]bool, len(r.Candidates))
-	for _, c := range r.Candidates {
-		open[c.Name] = true
-	}
-	names = f(r)
-	for _, name := range names {
-		if !open[name] {
-			return nil, fmt.Errorf("it named %q, which is not a candidate or was named before", name)
-		}
-		open[name] = false
-	}
-	return names, nil
 }

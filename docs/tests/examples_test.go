@@ -15,8 +15,9 @@ const partOfMember = "a part of a member, which package node puts together"
 
 // withoutExample are the users' packages that need no example, by reason. A new package belongs into internal/, or has an example.
 var withoutExample = map[string][]string{
-	partOfMember: {"actors/appctrl", "cluster/guard", "cluster/member", "cluster/telemetry"},
+	partOfMember: {"actors/appctrl"},
 	"it works only with a server, so its package comment has the calls": {"actors/entity/pgstore", "cluster/kubernetes", "cluster/systemd"},
+	"it has only what another package takes or calls":                   {"cluster/guard", "cluster/member", "cluster/telemetry"},
 	"it has only a package comment":                                     {module},
 	"a fixture for tests":                                               {"behaviours/process/actorstest", "gdict/gdicttest"},
 }

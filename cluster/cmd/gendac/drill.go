@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -142,7 +143,7 @@ func (f *drillFlags) outsider(ctx context.Context, unit string) (through admin.C
 			return through, now, was, usage("%s has %d copies: name one of them, such as %s/1", unit, here.Units, unit)
 		case now.Leader == "":
 			return through, now, was, fmt.Errorf("%w, as %s sees it: nobody would take over", admin.ErrNoLeader, now.Member)
-		case was.Active == "" || was.Phase != model.Running.String():
+		case was.Active == "" || was.Phase != record.Running.String():
 			return through, now, was, fmt.Errorf("%w that runs: %s", admin.ErrNoActive, unit)
 		case f.switchover || now.Member != was.Active:
 			return through, now, was, nil

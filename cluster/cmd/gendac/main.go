@@ -52,7 +52,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
-	memberguard "github.com/gendac/gendac/cluster/guard"
+	"github.com/gendac/gendac/cluster/guard"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
 )
 
@@ -69,7 +69,7 @@ const (
 
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "node" {
-		memberguard.Init()
+		guard.Init()
 	}
 	os.Exit(run(nodecmd.UntilSignal("gendac"), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }

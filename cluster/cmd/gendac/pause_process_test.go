@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // TestAPauseEndsByItself at its time, though the member is killed that led and was active. Until then nothing starts where it has not been.
@@ -19,7 +19,7 @@ func TestAPauseEndsByItself(t *testing.T) {
 	on := func(member string) func(admin.Status) bool {
 		return func(st admin.Status) bool {
 			g, _ := st.Group("solo")
-			return g.Active == member && g.Phase == model.Running.String()
+			return g.Active == member && g.Phase == record.Running.String()
 		}
 	}
 	s.await(t, "w1", "active on a1", on("a1"))

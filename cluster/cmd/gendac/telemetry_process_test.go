@@ -24,7 +24,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
-	"github.com/gendac/gendac/cluster/telemetry"
+	"github.com/gendac/gendac/cluster/internal/operate/recorder"
 )
 
 // killForLog kills a member, and returns its log.
@@ -116,7 +116,7 @@ func (c *collector) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 func (c *collector) traced(t *testing.T, s *site, to, want string) (id string, lasted time.Duration) {
 	t.Helper()
 	s.await(t, to, to+" active", func(st admin.Status) bool {
-		id = telemetry.TraceID("demo", "pair", st.Groups[0].Epoch).String()
+		id = recorder.TraceID("demo", "pair", st.Groups[0].Epoch).String()
 		return st.Groups[0].Active == to && st.Groups[0].Phase == "running"
 	})
 	var spans []*tracepb.Span

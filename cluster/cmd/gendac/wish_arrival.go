@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -90,7 +91,7 @@ func judgeArrival(left []admin.Group, now admin.Overview) (pending, down string)
 	}
 	for _, unit := range now.Status.Groups {
 		before, hasLeft := was[unit.Name]
-		isWell := unit.Phase == model.Running.String() || unit.Phase == model.Completed.String()
+		isWell := unit.Phase == record.Running.String() || unit.Phase == record.Completed.String()
 		wasTried := unit.Epoch > before.Epoch || hasFailed[unit.Name]
 		switch {
 		case !hasLeft || isWell || !wasTried:

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -323,7 +324,7 @@ func (n *Member) forgettable(s *store.Specification) (erased []store.Record, _ e
 }
 
 // noteDepartures adds to the presences who has left under an earlier leader.
-func noteDepartures(presences map[string]admission.Presence, s *store.Specification, published []model.MemberStatus) {
+func noteDepartures(presences map[string]admission.Presence, s *store.Specification, published []record.MemberStatus) {
 	for _, m := range published {
 		if p, admitted := presences[m.Member.Name]; admitted && m.State == model.Left && m.Member == s.Admissions.ByName[m.Member.Name].Member {
 			p.State = model.Left

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
 	"github.com/gendac/gendac/cluster/model"
@@ -126,7 +127,7 @@ func unheard(was, is *spec.Spec, records *store.View) (names []string) {
 		if _, had := was.Applications[name]; had {
 			continue
 		}
-		if !slices.ContainsFunc(records.Membership.Members, func(m model.MemberStatus) bool {
+		if !slices.ContainsFunc(records.Membership.Members, func(m record.MemberStatus) bool {
 			return m.State == model.Up && records.Members[m.Member].Program.Runs(name, a.Guarded())
 		}) {
 			names = append(names, name)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -38,8 +39,8 @@ func TestAnApplyTakesNothingFromAUnitInMaintenance(t *testing.T) {
 		"renamed Go code":       {version{"db: {}", group}, renamed, false},
 		"back to what runs":     {renamed, command, false},
 	} {
-		for _, m := range []*model.Maintenance{nil, {Members: []string{"a1"}}, {Unguarded: "a1"}} {
-			order := &model.Order{Maintenance: m, Active: &model.Activation{Apps: []string{"db"}}}
+		for _, m := range []*record.Maintenance{nil, {Members: []string{"a1"}}, {Unguarded: "a1"}} {
+			order := &record.Order{Maintenance: m, Active: &record.Activation{Apps: []string{"db"}}}
 			records := store.View{Orders: map[model.Unit]store.Order{{Group: "g"}: {Order: order}}}
 			err := checkChange(parse(c.was), parse(c.next), records, admin.ApplyOptions{DryRun: true})
 			if errors.Is(err, admin.ErrFixed) != (c.refused && m != nil) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -44,8 +45,8 @@ func TestDataKeepsTheNamesOfItsRecord(t *testing.T) {
 		{db + ", cache: {probe: {}}", "{name: shop, run: [db, cache]}", false},
 	} {
 		next := parse(c.applications, c.groups)
-		for _, mark := range []model.Mark{{HasPosition: true}, {}} {
-			orders := map[model.Unit]store.Order{unit: {Order: &model.Order{Service: &model.Service{Marks: map[string]model.Mark{"db": mark}}}}}
+		for _, mark := range []record.Mark{{HasPosition: true}, {}} {
+			orders := map[model.Unit]store.Order{unit: {Order: &record.Order{Service: &record.Service{Marks: map[string]record.Mark{"db": mark}}}}}
 			if err := checkRecords(was, next, orders); errors.Is(err, admin.ErrFixed) != (c.refused && mark.HasData()) {
 				t.Errorf("%+v, with data: %v: %v", c, mark.HasData(), err)
 			}
@@ -66,11 +67,11 @@ func TestAnApplyWaitsForItsReloads(t *testing.T) {
 		{"old", "new", app.ReloadRefused, "", "shop/db at a1: too much"},
 		{"new", "new", app.ReloadRefused, "", ""},
 	} {
-		report := &model.Report{
+		report := &record.Report{
 			Instance: model.Instance{Unit: model.Unit{Group: "shop"}, App: "db"}, Member: model.Member{Name: "a1"},
-			Probe: &model.Probe{Told: c.told, Reload: c.reload, Reason: "too much"},
+			Probe: &record.Probe{Told: c.told, Reload: c.reload, Reason: "too much"},
 		}
-		waits, refusal := reloadsOf([]*model.Report{report}, map[string]model.Definition{"shop": c.was}, map[string]model.Definition{"shop": "new"})
+		waits, refusal := reloadsOf([]*record.Report{report}, map[string]model.Definition{"shop": c.was}, map[string]model.Definition{"shop": "new"})
 		if waits != c.waits || refusal != c.refusal {
 			t.Errorf("%+v: got %q, %q", c, waits, refusal)
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -25,11 +26,11 @@ func TestARemovedMemberIsAwaitedWhileItsVoteMayBeNeeded(t *testing.T) {
 		"it is lost":                  {locks: voting, isLost: true},
 		"it is not removed":           {locks: voting, listed: map[string]spec.Member{"m3": {}}},
 	} {
-		m3 := model.MemberStatus{Member: model.Member{Name: "m3"}, State: model.Up}
+		m3 := record.MemberStatus{Member: model.Member{Name: "m3"}, State: model.Up}
 		if c.isLost {
 			m3.State = model.Suspect
 		}
-		records := store.View{Membership: store.Membership{Members: []model.MemberStatus{m3}}}
+		records := store.View{Membership: store.Membership{Members: []record.MemberStatus{m3}}}
 		if got := pendingDismissal(&spec.Spec{Members: c.listed}, records, c.cluster, map[string]genleader.View{"locks": c.locks}); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -140,7 +141,7 @@ func pendingDismissal(s *spec.Spec, records store.View, cluster genleader.View, 
 
 // surveyedDismissal is pendingDismissal for a thin member, which has no replica of the groups and has to ask their voters.
 func surveyedDismissal(ctx context.Context, s *spec.Spec, records store.View, groups *usergroups.Set) string {
-	lingers := func(m model.MemberStatus) bool {
+	lingers := func(m record.MemberStatus) bool {
 		_, listed := s.Members[m.Member.Name]
 		return !listed && m.State == model.Up
 	}
@@ -182,17 +183,17 @@ func unitsDiffer(plan planner.Outlook) string {
 }
 
 // reloadable returns the reports of the running services, on members in contact, that take settings over without a restart.
-func reloadable(records store.View) []*model.Report {
-	return slices.DeleteFunc(records.Reports, func(r *model.Report) bool {
-		inContact := func(m model.MemberStatus) bool { return m.Member == r.Member && m.State == model.Up }
-		reloads := r.Probe != nil && r.Probe.Told != "" && r.Phase == model.Running
+func reloadable(records store.View) []*record.Report {
+	return slices.DeleteFunc(records.Reports, func(r *record.Report) bool {
+		inContact := func(m record.MemberStatus) bool { return m.Member == r.Member && m.State == model.Up }
+		reloads := r.Probe != nil && r.Probe.Told != "" && r.Phase == record.Running
 		return !reloads || !slices.ContainsFunc(records.Membership.Members, inContact)
 	})
 }
 
 // reloadsOf returns a server that has yet to take over its settings, and one that has refused them; each empty if there is none.
 // It looks only at the groups whose definition has changed: an earlier version has failed by what the others refuse.
-func reloadsOf(reports []*model.Report, was, is map[string]model.Definition) (waits, refusal string) {
+func reloadsOf(reports []*record.Report, was, is map[string]model.Definition) (waits, refusal string) {
 	for _, r := range reports {
 		group, where := r.Instance.Unit.Group, r.Instance.String()+" at "+r.Member.Name
 		switch {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // keepTime gives the member's actors the cluster's time, and keeps that set until the member ends.
@@ -49,8 +49,8 @@ func timekeepers(n *Member) []clustertime.Peer {
 func (n *Member) Clock() *clustertime.Clock { return n.clock }
 
 // byOwnClock returns copies of reports whose times can be compared with time.Now.
-func byOwnClock(reports []*model.Report, clock *clustertime.Clock) []*model.Report {
-	converted := make([]*model.Report, len(reports))
+func byOwnClock(reports []*record.Report, clock *clustertime.Clock) []*record.Report {
+	converted := make([]*record.Report, len(reports))
 	for i, r := range reports {
 		converted[i] = new(*r)
 		converted[i].Since = clock.ToLocal(r.Since)

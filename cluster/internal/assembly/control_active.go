@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -133,8 +134,8 @@ func runs(v store.View, unit model.Unit) bool {
 	}
 	a := order.Active
 	return !slices.ContainsFunc(a.Apps, func(name string) bool {
-		return !slices.Contains(order.Completed, name) && !slices.ContainsFunc(v.Reports, func(r *model.Report) bool {
-			return r.Instance.App == name && r.Member == a.Member && r.Epoch == a.Epoch && r.Role == app.Active && r.Phase == model.Running
+		return !slices.Contains(order.Completed, name) && !slices.ContainsFunc(v.Reports, func(r *record.Report) bool {
+			return r.Instance.App == name && r.Member == a.Member && r.Epoch == a.Epoch && r.Role == app.Active && r.Phase == record.Running
 		})
 	})
 }

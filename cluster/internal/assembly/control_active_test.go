@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -20,7 +21,7 @@ func TestAMemberOfAnOpenTypeMayBeStartingBeforeItIsAdmitted(t *testing.T) {
 	}
 	w1 := model.Member{Name: "w1", Incarnation: 1}
 	admitted := s.With(store.Admissions{ByName: map[string]store.Admission{"w1": {Member: w1, Addr: "h:1", Type: "worker"}}})
-	up := store.Membership{Members: []model.MemberStatus{{Member: w1, State: model.Up}}}
+	up := store.Membership{Members: []record.MemberStatus{{Member: w1, State: model.Up}}}
 	for name, c := range map[string]struct {
 		s      *store.Specification
 		uptime time.Duration

@@ -7,9 +7,9 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/links/reach"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 // cuts is what a member knows of broken links between running members. Package reach has the rules.
@@ -28,7 +28,7 @@ func watchStranded(n *Member) {
 	defer cancel()
 	n.cuts.voter.Run(ctx, reach.Cluster{
 		Self: n.cfg.Name, Group: n.group, Now: n.cfg.Now, Logger: n.cfg.Logger,
-		Members:  func() []model.MemberStatus { return n.records.Membership().Members },
+		Members:  func() []record.MemberStatus { return n.records.Membership().Members },
 		IsLinked: func(name string) bool { return reaches(n.transport, name) },
 		MayLead: func(name string) bool {
 			s := n.Specification()

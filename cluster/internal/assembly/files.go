@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -148,7 +149,7 @@ func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin
 	case v.Code == rollout.Unknown:
 		text += ": the file may be older than every version that is kept"
 	case err != nil:
-		text += ": " + model.OneLine((*err).Error())
+		text += ": " + record.OneLine((*err).Error())
 	default:
 		text += ": only a member that was started with --apply-file applies it"
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/operate/events"
 	"github.com/gendac/gendac/cluster/member"
@@ -102,7 +103,7 @@ type Member struct {
 func New(cfg Config) *Member {
 	n := &Member{
 		cfg:       cfg,
-		places:    placement.Bounded(cfg.Placement),
+		places:    ranking.Bounded(cfg.Placement),
 		exchange:  alarmshare.Exchange{Self: cfg.Name},
 		made:      time.Now(),
 		clock:     clustertime.New(cfg.WallError),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/feature"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -19,9 +20,9 @@ func recordsOfReleases(incarnation uint64, state model.MemberState, names ...str
 	records := &store.View{Members: map[model.Member]store.MemberRecord{}}
 	for _, name := range names {
 		m := model.Member{Name: name, Incarnation: incarnation}
-		records.Membership.Members = append(records.Membership.Members, model.MemberStatus{Member: m, State: state})
+		records.Membership.Members = append(records.Membership.Members, record.MemberStatus{Member: m, State: state})
 		if name != "starting" {
-			records.Members[m] = store.MemberRecord{Program: &model.Program{Features: features[name[:3]]}}
+			records.Members[m] = store.MemberRecord{Program: &record.Program{Features: features[name[:3]]}}
 		}
 	}
 	return records

@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -99,7 +100,7 @@ func (a *arrival) judgeStart(ctx context.Context, n *Member) fitness.Verdict {
 	var verdict fitness.Verdict
 	if fitness.MayAwaitLeases(n.timing().StartAfter, time.Since(*began)) {
 		// The leader has planned before it admits a thin member.
-		isListed := n.thin != nil || slices.Contains(n.records.Membership().Members, model.MemberStatus{Member: n.member(), State: model.Up})
+		isListed := n.thin != nil || slices.Contains(n.records.Membership().Members, record.MemberStatus{Member: n.member(), State: model.Up})
 		orders, err := store.FirstOrders(ctx, n.dict.View(), sampledOrders)
 		start := fitness.Start{Member: n.cfg.Name, IsListed: isListed, Now: n.clock.Now(), StartAfter: n.timing().StartAfter, Voters: n.group.View().Voters}
 		verdict = fitness.JudgeStart(start, orders, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/roles"
 )
@@ -33,7 +34,7 @@ func (n *Member) Role(name string, role app.Role) (admin.Held, error) {
 		instance := model.Instance{Unit: unit, App: name}
 		r, term := n.here.Report(instance)
 		switch {
-		case r == nil || r.Role != role || r.Phase != model.Running:
+		case r == nil || r.Role != role || r.Phase != record.Running:
 			return held, fmt.Errorf("%w: %v does not run as %v on %s", admin.ErrNotHeld, instance, role, n.cfg.Name)
 		case role == app.Active && !n.group.Lease().Holds(term):
 			return held, fmt.Errorf("%w: the lease of %s is over", admin.ErrNotHeld, n.cfg.Name)

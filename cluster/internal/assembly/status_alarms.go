@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -77,7 +78,7 @@ func (k knowledge) advised(a model.Alarm) admin.Alarm {
 }
 
 // isHeldInMaintenance reports whether a unit is in maintenance on the member that is its active, or was so last.
-func isHeldInMaintenance(o *model.Order) bool {
+func isHeldInMaintenance(o *record.Order) bool {
 	if last := cmp.Or(o.Active, o.Previous); last != nil {
 		return o.Maintenance.Covers(last.Member.Name)
 	}

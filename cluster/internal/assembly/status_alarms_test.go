@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -35,7 +36,7 @@ func TestAnAlarmSaysWhatToDo(t *testing.T) {
 func TestAUnitInMaintenanceIsNotSaidToRecoverByItself(t *testing.T) {
 	for member, want := range map[string]string{"a1": "gendac unmaintain", "b1": "if it lasts, run: gendac why pair"} {
 		k := aPair(t)
-		k.records.Orders[pair].Order.Maintenance = &model.Maintenance{Members: []string{member}}
+		k.records.Orders[pair].Order.Maintenance = &record.Maintenance{Members: []string{member}}
 		if got := k.advised(model.Alarm{Unit: pair, Name: planner.NotActive}).Remedy; !strings.HasSuffix(got, want) {
 			t.Errorf("in maintenance on %s: %s", member, got)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
@@ -36,15 +37,15 @@ func manyPairs(b *testing.B, members int) knowledge {
 	at := make([]model.Member, members)
 	for i := range at {
 		at[i] = model.Member{Name: fmt.Sprint("m", i), Incarnation: 1}
-		k.records.Membership.Members = append(k.records.Membership.Members, model.MemberStatus{Member: at[i], State: model.Up})
+		k.records.Membership.Members = append(k.records.Membership.Members, record.MemberStatus{Member: at[i], State: model.Up})
 	}
 	for i, u := range k.specification.Units.All {
 		active, standby := at[i%members], at[(i+1)%members]
-		k.records.Orders[u.Name] = store.Order{Rev: 1, Order: &model.Order{
-			Unit: u.Name, Epoch: 1, Active: &model.Activation{Member: active, Epoch: 1, Apps: u.Run}, Standby: []model.Member{standby},
+		k.records.Orders[u.Name] = store.Order{Rev: 1, Order: &record.Order{
+			Unit: u.Name, Epoch: 1, Active: &record.Activation{Member: active, Epoch: 1, Apps: u.Run}, Standby: []model.Member{standby},
 		}}
 		for member, role := range map[model.Member]app.Role{active: app.Active, standby: app.Standby} {
-			r := &model.Report{Member: member, Instance: model.Instance{Unit: u.Name, App: "bill"}, Phase: model.Running, Role: role, Epoch: 1}
+			r := &record.Report{Member: member, Instance: model.Instance{Unit: u.Name, App: "bill"}, Phase: record.Running, Role: role, Epoch: 1}
 			if role == app.Standby {
 				r.Definition = u.Definition
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
@@ -32,7 +33,7 @@ type knowledge struct {
 	asOf          time.Time // everything that was written before is among what follows
 	records       store.View
 	wishes        []store.Wish
-	here          []*model.Report
+	here          []*record.Report
 	problemSince  time.Time                 // of the view
 	alarmed       map[model.Alarm]time.Time // since when alarms last, if this member has seen them begin
 	changed       map[string]time.Time      // since when members are in their states, likewise
@@ -47,7 +48,7 @@ type sight struct {
 	knowledge
 	status  admin.Status
 	alarms  []admin.Alarm
-	reports map[model.Unit][]*model.Report
+	reports map[model.Unit][]*record.Report
 }
 
 // look shows members as the leader sees them. The leader itself has no need to wait until that is written.
@@ -55,7 +56,7 @@ func (k knowledge) look() sight {
 	if len(k.view.Members) > 0 {
 		k.records.Membership.Members = nil
 		for _, s := range k.view.Members {
-			k.records.Membership.Members = append(k.records.Membership.Members, model.MemberStatus{Member: model.Member(s.Member), State: leader.StateOf(s.State)})
+			k.records.Membership.Members = append(k.records.Membership.Members, record.MemberStatus{Member: model.Member(s.Member), State: leader.StateOf(s.State)})
 		}
 	}
 	k.states = map[model.Member]model.MemberState{}
@@ -92,7 +93,7 @@ func (s sight) overview(what admin.Selection) (admin.Overview, error) {
 	}
 	listed := s.reports
 	if !what.All() {
-		listed = map[model.Unit][]*model.Report{}
+		listed = map[model.Unit][]*record.Report{}
 		for _, g := range o.Status.Groups {
 			group, number, _ := strings.Cut(g.Name, "/")
 			unit := model.Unit{Group: group, Copy: number}
@@ -104,7 +105,7 @@ func (s sight) overview(what admin.Selection) (admin.Overview, error) {
 }
 
 // list shows instances in the order of their names, and those of one name in the order of their members.
-func (k knowledge) list(reports map[model.Unit][]*model.Report) []admin.Instance {
+func (k knowledge) list(reports map[model.Unit][]*record.Report) []admin.Instance {
 	all := []admin.Instance{}
 	for _, unit := range slices.SortedFunc(maps.Keys(reports), model.Unit.Compare) {
 		all = k.listUnit(all, reports[unit])
@@ -113,8 +114,8 @@ func (k knowledge) list(reports map[model.Unit][]*model.Report) []admin.Instance
 }
 
 // listUnit adds the instances of one unit.
-func (k knowledge) listUnit(all []admin.Instance, reports []*model.Report) []admin.Instance {
-	of := slices.SortedFunc(slices.Values(reports), func(a, b *model.Report) int {
+func (k knowledge) listUnit(all []admin.Instance, reports []*record.Report) []admin.Instance {
+	of := slices.SortedFunc(slices.Values(reports), func(a, b *record.Report) int {
 		return cmp.Or(a.Instance.Compare(b.Instance), a.Member.Compare(b.Member))
 	})
 	for _, r := range of {
@@ -125,8 +126,8 @@ func (k knowledge) listUnit(all []admin.Instance, reports []*model.Report) []adm
 
 // instances has those of this member from its own knowledge, and the others from their reports. It leaves out reports
 // of members that are dead, have left, or are not named any more.
-func (k knowledge) instances() map[model.Unit][]*model.Report {
-	of := make(map[model.Unit][]*model.Report, len(k.records.Orders))
+func (k knowledge) instances() map[model.Unit][]*record.Report {
+	of := make(map[model.Unit][]*record.Report, len(k.records.Orders))
 	for _, r := range k.here {
 		of[r.Instance.Unit] = append(of[r.Instance.Unit], r)
 	}
@@ -146,12 +147,12 @@ func (k knowledge) instances() map[model.Unit][]*model.Report {
 }
 
 // explained adds why an instance failed lately. Since then it was told to be absent, and that it is says nothing of it.
-func explained(reports []*model.Report, f model.Failure) []*model.Report {
-	i := slices.IndexFunc(reports, func(r *model.Report) bool { return r.Member == f.Member && r.Instance == f.Instance })
+func explained(reports []*record.Report, f record.Failure) []*record.Report {
+	i := slices.IndexFunc(reports, func(r *record.Report) bool { return r.Member == f.Member && r.Instance == f.Instance })
 	switch {
 	case i < 0:
-		return append(reports, &model.Report{Member: f.Member, Instance: f.Instance, Phase: model.Idle, Epoch: f.Epoch, Err: f.Err})
-	case reports[i].Phase == model.Idle && reports[i].Err == "":
+		return append(reports, &record.Report{Member: f.Member, Instance: f.Instance, Phase: record.Idle, Epoch: f.Epoch, Err: f.Err})
+	case reports[i].Phase == record.Idle && reports[i].Err == "":
 		r := *reports[i]
 		r.Err = f.Err
 		reports[i] = &r
@@ -164,7 +165,7 @@ func (k knowledge) gone(member model.Member) bool {
 	return len(k.states) > 0 && (!listed || state == model.Dead || state == model.Left)
 }
 
-func (k knowledge) instance(i *model.Report) admin.Instance {
+func (k knowledge) instance(i *record.Report) admin.Instance {
 	shown := admin.Instance{
 		Name: i.Instance.String(), Member: i.Member.Name, Role: i.Role.String(), Phase: i.Phase.String(),
 		Epoch: i.Epoch, Start: i.Start, Err: i.Err, Lag: i.Lag.Milliseconds(),
@@ -187,7 +188,7 @@ func (k knowledge) instance(i *model.Report) admin.Instance {
 		}
 	}
 	if !k.led() && i.Member != k.self {
-		shown.Phase, shown.Last = model.Unreported.String(), shown.Phase
+		shown.Phase, shown.Last = record.Unreported.String(), shown.Phase
 	}
 	return shown
 }
@@ -205,14 +206,14 @@ func (k knowledge) names() []string {
 // members lists every member once, by name: its latest incarnation as the leader sees it. One that was removed is listed until it has
 // neither a process nor a vote.
 func (k knowledge) members() []admin.Member {
-	latest := map[string]model.MemberStatus{}
+	latest := map[string]record.MemberStatus{}
 	for _, m := range k.records.Membership.Members {
 		if m.Member.Incarnation >= latest[m.Member.Name].Member.Incarnation {
 			latest[m.Member.Name] = m
 		}
 	}
 	if !k.led() {
-		latest[k.self.Name] = model.MemberStatus{Member: k.self, State: model.Up}
+		latest[k.self.Name] = record.MemberStatus{Member: k.self, State: model.Up}
 	}
 	var members []admin.Member
 	for _, name := range k.names() {
@@ -253,14 +254,14 @@ func named(members []genleader.Member, name string) bool {
 
 // unit says where a unit is meant to be and how far its active has come. Without a leader that can have changed, unless
 // the active is this member and nobody else may be it before its lease has run out.
-func (k knowledge) unit(u *spec.Unit, instances []*model.Report) admin.Group {
-	g := admin.Group{Name: u.Name.String(), Standby: []string{}, Phase: model.Idle.String()}
-	var active *model.Activation
+func (k knowledge) unit(u *spec.Unit, instances []*record.Report) admin.Group {
+	g := admin.Group{Name: u.Name.String(), Standby: []string{}, Phase: record.Idle.String()}
+	var active *record.Activation
 	run := u.Run
 	if o, ordered := k.records.Orders[u.Name]; ordered {
 		g.Epoch, active = o.Epoch, o.Active
 		if run = unended(run, o.Completed); len(run) == 0 {
-			g.Phase = model.Completed.String()
+			g.Phase = record.Completed.String()
 		}
 		for _, s := range o.Standby {
 			g.Standby = append(g.Standby, s.Name)
@@ -270,18 +271,18 @@ func (k knowledge) unit(u *spec.Unit, instances []*model.Report) admin.Group {
 		g.Active = active.Member.Name
 		g.Start = app.Start{Kind: active.Kind, From: active.From}.String()
 		g.Phase = phaseOf(run, active, instances).String()
-		if g.Phase == model.Running.String() {
+		if g.Phase == record.Running.String() {
 			g.ActiveSince = activeSince(active, instances)
 		}
 		switch {
 		case k.gone(active.Member): // nobody acts, and who did is history
-			g.Active, g.Lost, g.Start, g.Phase = "", active.Member.Name, "", model.Idle.String()
+			g.Active, g.Lost, g.Start, g.Phase = "", active.Member.Name, "", record.Idle.String()
 		case k.states[active.Member] == model.Suspect && active.Member != k.self:
-			g.Phase = model.Unreported.String() // it may act until its lease has ended
+			g.Phase = record.Unreported.String() // it may act until its lease has ended
 		}
 	}
 	if !k.led() && (active == nil || active.Member != k.self || !k.leased) {
-		g.Phase = model.Unreported.String()
+		g.Phase = record.Unreported.String()
 	}
 	return g
 }
@@ -292,7 +293,7 @@ func unended(run, completed []string) []string {
 }
 
 // activeSince is when the last of a unit's instances came to run as active, by the clock of their member.
-func activeSince(a *model.Activation, instances []*model.Report) time.Time {
+func activeSince(a *record.Activation, instances []*record.Report) time.Time {
 	var last time.Time
 	for _, i := range instances {
 		if i.Member == a.Member && i.Since.After(last) {
@@ -303,12 +304,12 @@ func activeSince(a *model.Activation, instances []*model.Report) time.Time {
 }
 
 // phaseOf is that of the application which has come least far under an activation.
-func phaseOf(run []string, a *model.Activation, instances []*model.Report) model.Phase {
-	least := model.Running
+func phaseOf(run []string, a *record.Activation, instances []*record.Report) record.Phase {
+	least := record.Running
 	for _, application := range run {
-		phase := model.Starting // it has yet to hear of the activation
+		phase := record.Starting // it has yet to hear of the activation
 		for _, i := range instances {
-			standsBy := i.Phase == model.Running && i.Role == app.Standby
+			standsBy := i.Phase == record.Running && i.Role == app.Standby
 			if i.Instance.App == application && i.Member == a.Member && i.Epoch == a.Epoch && !standsBy {
 				phase = i.Phase
 			}

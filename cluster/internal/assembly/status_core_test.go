@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/member"
@@ -45,8 +46,8 @@ func aPair(t *testing.T) knowledge {
 	if err != nil {
 		t.Fatal(err)
 	}
-	acts := &model.Report{Member: memberA1, Instance: pairSwitch, Phase: model.Running, Role: app.Active, Epoch: 2, Start: "normal"}
-	standsBy := &model.Report{Member: memberB1, Instance: pairSwitch, Phase: model.Running, Role: app.Standby, Epoch: 2}
+	acts := &record.Report{Member: memberA1, Instance: pairSwitch, Phase: record.Running, Role: app.Active, Epoch: 2, Start: "normal"}
+	standsBy := &record.Report{Member: memberB1, Instance: pairSwitch, Phase: record.Running, Role: app.Standby, Epoch: 2}
 	return knowledge{
 		specification: &store.Specification{Spec: s, Units: s.Units()}, listed: s.Members, self: memberA1, leased: true, asOf: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 		view: genleader.View{
@@ -55,19 +56,19 @@ func aPair(t *testing.T) knowledge {
 		},
 		records: store.View{
 			Membership: store.Membership{
-				Members: []model.MemberStatus{{Member: memberA1, State: model.Up}, {Member: memberB1, State: model.Up}},
+				Members: []record.MemberStatus{{Member: memberA1, State: model.Up}, {Member: memberB1, State: model.Up}},
 				Alarms:  []model.Alarm{{Unit: pair, Name: planner.RedundancyLost, Why: "no standby for a1"}},
 			},
-			Orders: pairOrder(model.Order{
-				Unit: pair, Epoch: 2, Active: &model.Activation{Member: memberA1, Epoch: 2}, Standby: []model.Member{memberB1},
+			Orders: pairOrder(record.Order{
+				Unit: pair, Epoch: 2, Active: &record.Activation{Member: memberA1, Epoch: 2}, Standby: []model.Member{memberB1},
 			}),
-			Reports: []*model.Report{acts, standsBy},
+			Reports: []*record.Report{acts, standsBy},
 		},
-		here: []*model.Report{acts},
+		here: []*record.Report{acts},
 	}
 }
 
-func pairOrder(o model.Order) map[model.Unit]store.Order {
+func pairOrder(o record.Order) map[model.Unit]store.Order {
 	return map[model.Unit]store.Order{pair: {Order: &o}}
 }
 
@@ -109,8 +110,8 @@ func words(s admin.Status) string {
 }
 
 func TestStatusTellsWhatIsKnownFromWhatWas(t *testing.T) {
-	idle := func(k *knowledge, role app.Role, phase model.Phase, err string) {
-		k.here = []*model.Report{{Member: memberA1, Instance: pairSwitch, Phase: phase, Role: role, Epoch: 2, Err: err}}
+	idle := func(k *knowledge, role app.Role, phase record.Phase, err string) {
+		k.here = []*record.Report{{Member: memberA1, Instance: pairSwitch, Phase: phase, Role: role, Epoch: 2, Err: err}}
 	}
 	alone := func(k *knowledge) {
 		k.view.Phase, k.view.Leader, k.view.Problem = genleader.Leaderless, genleader.Member{}, "no leader: 1 of 3 voters can be reached"
@@ -129,7 +130,7 @@ pair/switch on a1 active running
 pair/switch on b1 standby running
 ! pair: redundancy-lost: no standby for a1
 `},
-		{"what runs here is newer than what was told", func(k *knowledge) { idle(k, app.Standby, model.Failed, "no disk") }, `
+		{"what runs here is newer than what was told", func(k *knowledge) { idle(k, app.Standby, record.Failed, "no disk") }, `
 a1 up, votes
 b1 up, votes
 w1 unknown
@@ -139,12 +140,12 @@ pair/switch on b1 standby running
 ! pair: redundancy-lost: no standby for a1
 `},
 		{"an application fails wherever it is tried", func(k *knowledge) {
-			k.records.Orders = pairOrder(model.Order{Unit: pair, Epoch: 3, Failures: []model.Failure{
+			k.records.Orders = pairOrder(record.Order{Unit: pair, Epoch: 3, Failures: []record.Failure{
 				{Member: memberA1, Epoch: 2, Instance: pairSwitch, Err: "exit status 1"},
 				{Member: memberB1, Epoch: 3, Instance: pairSwitch, Err: "exit status 2"},
 				{Member: model.Member{Name: "b1", Incarnation: 1}, Epoch: 1, Instance: pairSwitch, Err: "of a process that is gone"},
 			}})
-			idle(k, app.Standby, model.Idle, "")
+			idle(k, app.Standby, record.Idle, "")
 			k.records.Reports, k.records.Membership.Alarms = nil, nil
 		}, `
 a1 up, votes
@@ -156,7 +157,7 @@ pair/switch on b1 standby idle: exit status 2
 `},
 		{"what failed runs again", func(k *knowledge) {
 			o := *k.records.Orders[pair].Order
-			o.Failures = []model.Failure{{Member: memberA1, Epoch: 1, Instance: pairSwitch, Err: "exit status 1"}}
+			o.Failures = []record.Failure{{Member: memberA1, Epoch: 1, Instance: pairSwitch, Err: "exit status 1"}}
 			k.records.Orders, k.records.Membership.Alarms = pairOrder(o), nil
 		}, `
 a1 up, votes
@@ -189,7 +190,7 @@ pair/switch on b1 standby unknown, last running
 `},
 		{"without a leader, after that", func(k *knowledge) {
 			alone(k)
-			idle(k, app.Standby, model.Idle, appctrl.LeaseLost)
+			idle(k, app.Standby, record.Idle, appctrl.LeaseLost)
 			k.leased = false
 		}, `
 a1 up, votes
@@ -243,7 +244,7 @@ pair/switch on b1 standby running
 			y9, z9 := genleader.Member{Name: "y9", Incarnation: 6}, genleader.Member{Name: "z9", Incarnation: 7}
 			k.view.Learners = []genleader.Member{y9, z9}
 			k.records.Membership.Members = append(k.records.Membership.Members,
-				model.MemberStatus{Member: model.Member(y9), State: model.Up}, model.MemberStatus{Member: model.Member(z9), State: model.Left})
+				record.MemberStatus{Member: model.Member(y9), State: model.Up}, record.MemberStatus{Member: model.Member(z9), State: model.Left})
 			k.records.Membership.Alarms = nil
 		}, `
 a1 up, votes
@@ -310,7 +311,7 @@ func TestActiveSinceIsWhenTheActiveSaidThatItRan(t *testing.T) {
 	if g := statusOf(k).Groups[0]; !g.ActiveSince.Equal(at) || g.Lost != "" {
 		t.Errorf("active since %v, lost %q", g.ActiveSince, g.Lost)
 	}
-	k.here[0].Phase = model.Starting
+	k.here[0].Phase = record.Starting
 	if g := statusOf(k).Groups[0]; !g.ActiveSince.IsZero() {
 		t.Errorf("it is starting, and active since %v", g.ActiveSince)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -213,7 +214,7 @@ func (n *Member) RequireReplica(what string) error {
 func (s *sight) unobserved(why error) {
 	for i := range s.status.Groups {
 		if g := &s.status.Groups[i]; g.Active != s.self.Name {
-			g.Phase = model.Unreported.String()
+			g.Phase = record.Unreported.String()
 		}
 	}
 	if s.led() { // else there is an alarm of that

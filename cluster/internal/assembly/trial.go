@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -128,7 +129,7 @@ func (t *trial) judge(ctx context.Context, facts rollout.Trial) {
 		reason += ": " + last.Reason
 	}
 	t.pending.Store(&reason)
-	isUp := slices.Contains(facts.Records.Membership.Members, model.MemberStatus{Member: n.member(), State: model.Up})
+	isUp := slices.Contains(facts.Records.Membership.Members, record.MemberStatus{Member: n.member(), State: model.Up})
 	if !isUp || storeAttempt(ctx, n.dict, rollout.Attempt{Member: n.member(), Revision: t.revision}) != nil {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -72,7 +73,7 @@ func TestAMemberSaysSinceWhenItIsAsItIs(t *testing.T) {
 	k, at := aPair(t), time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	k.records.Membership.Members[0].Member.Incarnation = genleader.NewIncarnation(at)
 	k.changed = map[string]time.Time{"b1": at.Add(time.Hour)}
-	k.records.Members = map[model.Member]store.MemberRecord{memberB1: {Member: memberB1, Program: &model.Program{Version: "v1.2.0"}}}
+	k.records.Members = map[model.Member]store.MemberRecord{memberB1: {Member: memberB1, Program: &record.Program{Version: "v1.2.0"}}}
 	m := statusOf(k).Members
 	if !m[0].Since.Equal(at) || !m[1].Since.Equal(at.Add(time.Hour)) || !m[2].Since.IsZero() || m[1].Program != "v1.2.0" {
 		t.Errorf("%+v", m)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -59,7 +60,7 @@ func buildOf(ctx context.Context, program string) (string, error) {
 	case err != nil || len(out) == 0:
 		return "an earlier version", nil
 	}
-	return model.OneLine(string(out)), nil
+	return record.OneLine(string(out)), nil
 }
 
 // checkRestart is node.Config.CheckRestart. Installed is the file of this program, which an upgrade may have replaced.

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -103,8 +104,8 @@ func (h *Herd) obey() {
 		for _, o := range h.feed.Take().Orders {
 			say := func(member model.Member, role app.Role) {
 				instance := model.Instance{Unit: o.Unit, App: o.Unit.Group} // the application is named as its group
-				said[member] = append(said[member], store.ReportRecord(&model.Report{
-					Member: member, Instance: instance, Phase: model.Running, Role: role, Epoch: o.Epoch,
+				said[member] = append(said[member], store.ReportRecord(&record.Report{
+					Member: member, Instance: instance, Phase: record.Running, Role: role, Epoch: o.Epoch,
 				}))
 			}
 			if o.Active != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -16,8 +17,8 @@ type table struct {
 	*planner.Planner
 	now     time.Time
 	facts   planner.Facts
-	orders  map[model.Unit]model.Order
-	reports map[model.Unit][]model.Report
+	orders  map[model.Unit]record.Order
+	reports map[model.Unit][]record.Report
 }
 
 // PlanTimes says how many milliseconds the planner takes for everything, and for what one event changes.
@@ -32,7 +33,7 @@ type PlanTimes struct {
 func TimePlans(s *spec.Spec) PlanTimes {
 	var p PlanTimes
 	units := s.Units()
-	t := &table{Planner: planner.New(s, units), now: time.Now(), orders: map[model.Unit]model.Order{}, reports: map[model.Unit][]model.Report{}}
+	t := &table{Planner: planner.New(s, units), now: time.Now(), orders: map[model.Unit]record.Order{}, reports: map[model.Unit][]record.Report{}}
 	for _, name := range s.Candidates() {
 		t.facts.Members = append(t.facts.Members, planner.MemberFacts{Member: model.Member{Name: name, Incarnation: 1}, State: model.Up})
 	}
@@ -83,7 +84,7 @@ func (t *table) obey(plan planner.Plan) {
 		t.reports[c.Order.Unit] = nil
 		say := func(member model.Member, role app.Role) {
 			instance := model.Instance{Unit: c.Order.Unit, App: c.Order.Unit.Group} // the application is named as its group
-			r := model.Report{Member: member, Instance: instance, Phase: model.Running, Role: role, Epoch: c.Order.Epoch}
+			r := record.Report{Member: member, Instance: instance, Phase: record.Running, Role: role, Epoch: c.Order.Epoch}
 			t.Report(r)
 			t.reports[c.Order.Unit] = append(t.reports[c.Order.Unit], r)
 		}

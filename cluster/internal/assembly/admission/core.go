@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
@@ -150,7 +151,7 @@ func Needed(s *store.Specification, name string, state model.MemberState, record
 }
 
 // awaits reports whether the end of a lease is not enough for a unit to go to another member.
-func awaits(s *store.Specification, unit model.Unit, holder *model.Activation) bool {
+func awaits(s *store.Specification, unit model.Unit, holder *record.Activation) bool {
 	g, has := s.Spec.Group(unit.Group)
 	if !has || g.Pinned { // a pinned unit ends with its member
 		return holder.FenceRequired

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly/admission"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -92,7 +93,7 @@ func TestWhenAnAdmissionExpires(t *testing.T) {
 func TestAMemberThatThePlanWaitsForIsNeeded(t *testing.T) {
 	s, w1 := shop(t), model.Member{Name: "w1", Incarnation: 5}
 	holds := func(group string, released bool) store.View {
-		order := &model.Order{Previous: &model.Activation{Member: w1, Released: released}}
+		order := &record.Order{Previous: &record.Activation{Member: w1, Released: released}}
 		return store.View{Orders: map[model.Unit]store.Order{{Group: group}: {Order: order}}}
 	}
 	for name, c := range map[string]struct {
@@ -105,7 +106,7 @@ func TestAMemberThatThePlanWaitsForIsNeeded(t *testing.T) {
 		"a delay":          {records: holds("delayed", false), lost: true},
 		"a fence":          {records: holds("fenced", false), lost: true},
 		"a released fence": {records: holds("fenced", true)},
-		"a failed stop":    {records: store.View{Reports: []*model.Report{{Member: w1, StopFailed: true}}}, lost: true, left: true},
+		"a failed stop":    {records: store.View{Reports: []*record.Report{{Member: w1, StopFailed: true}}}, lost: true, left: true},
 		"a mass failure":   {records: store.View{Membership: store.Membership{Alarms: []model.Alarm{{Name: model.AlarmMassFailure}}}}, lost: true},
 	} {
 		lost, left := admission.Needed(s, "w1", model.Suspect, &c.records), admission.Needed(s, "w1", model.Left, &c.records)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/feature"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -22,7 +23,7 @@ func unreadableAlarms(self string, records *store.View) []admin.Alarm {
 	if len(bad) == 0 {
 		return nil
 	}
-	text := self + ": " + model.OneLine(bad[slices.Min(slices.Collect(maps.Keys(bad)))].Error())
+	text := self + ": " + record.OneLine(bad[slices.Min(slices.Collect(maps.Keys(bad)))].Error())
 	if len(bad) > 1 {
 		text += fmt.Sprintf("; and %d more, see its log", len(bad)-1)
 	}

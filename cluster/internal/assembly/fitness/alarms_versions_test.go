@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -15,7 +16,7 @@ func TestUnreadableRecordsAndOutdatedMembersAreCritical(t *testing.T) {
 	k := Facts{
 		Self:          "a",
 		Specification: &store.Specification{Spec: &spec.Spec{Members: map[string]spec.Member{"b": {}}}},
-		Records:       &store.View{Members: map[model.Member]store.MemberRecord{old: {Program: &model.Program{}}}},
+		Records:       &store.View{Members: map[model.Member]store.MemberRecord{old: {Program: &record.Program{}}}},
 	}
 	wish := model.Wish{What: model.ConfirmStopped, State: model.Done}
 	wishes := func() []store.Wish { return []store.Wish{{Wish: wish}} }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -12,7 +13,7 @@ import (
 // Processes is what the leader of one of the program's Raft groups knows of the cluster's processes.
 type Processes struct {
 	Specification *store.Specification
-	Published     []model.MemberStatus // by the cluster's leader
+	Published     []record.MemberStatus // by the cluster's leader
 	Cluster       genleader.View
 	Group         genleader.View
 	IsLinked      func(member string) bool
@@ -49,7 +50,7 @@ func (p Processes) isForgotten(name string) bool {
 
 // IsSilent reports whether neither the group's leader nor the cluster's is in contact with a member.
 func (p Processes) IsSilent(name string) bool {
-	return !p.IsLinked(name) && !slices.ContainsFunc(p.Published, func(m model.MemberStatus) bool { return m.Member.Name == name && m.State == model.Up })
+	return !p.IsLinked(name) && !slices.ContainsFunc(p.Published, func(m record.MemberStatus) bool { return m.Member.Name == name && m.State == model.Up })
 }
 
 func (p Processes) isLost(name string) bool {

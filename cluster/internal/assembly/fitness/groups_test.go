@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -15,7 +16,7 @@ func TestWhichProcessIsKnownToBeGone(t *testing.T) {
 	who := genleader.Member{Name: "a", Incarnation: 5}
 	publish := func(incarnation uint64, state model.MemberState) func(*Processes) {
 		return func(p *Processes) {
-			p.Published = []model.MemberStatus{{Member: model.Member{Name: "a", Incarnation: incarnation}, State: state}}
+			p.Published = []record.MemberStatus{{Member: model.Member{Name: "a", Incarnation: incarnation}, State: state}}
 		}
 	}
 	forget := func(p *Processes) { clear(p.Specification.Spec.Members) }

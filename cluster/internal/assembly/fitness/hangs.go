@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -37,13 +38,13 @@ func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm
 
 // Obstructs reports whether an abandoned application seems to keep its unit down: the instance runs nowhere, and a later attempt on the same
 // member has failed. A failure that only repeats the hang does not count, since a new process would repeat it too.
-func Obstructs(hang app.Hang, self model.Member, order *model.Order, reports []*model.Report) bool {
-	runs := func(r *model.Report) bool {
+func Obstructs(hang app.Hang, self model.Member, order *record.Order, reports []*record.Report) bool {
+	runs := func(r *record.Report) bool {
 		isPresent := order.Active != nil && r.Member == order.Active.Member && r.Epoch == order.Active.Epoch
-		serves := r.Role == app.Active && r.Phase == model.Running
+		serves := r.Role == app.Active && r.Phase == record.Running
 		return isPresent && serves && r.Instance.String() == hang.Instance
 	}
-	failedSince := func(f model.Failure) bool {
+	failedSince := func(f record.Failure) bool {
 		repeatsHang := strings.Contains(f.Err, "not well") || (!hang.HasRun && strings.Contains(f.Err, "start did not return"))
 		isOwn := f.Member == self && f.Instance.String() == hang.Instance
 		return isOwn && f.Epoch > hang.Epoch && !repeatsHang

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -22,7 +23,7 @@ func TestOnlyAFailureThatARestartMayCureObstructs(t *testing.T) {
 		{"crashed: not well in 3 checks in a row", 3, true, false},
 		{"crashed: panic", 2, true, false},
 	} {
-		order := &model.Order{Failures: []model.Failure{{Member: self, Instance: instance, Epoch: c.epoch, Err: c.err}}}
+		order := &record.Order{Failures: []record.Failure{{Member: self, Instance: instance, Epoch: c.epoch, Err: c.err}}}
 		if got := Obstructs(app.Hang{Instance: instance.String(), Epoch: 2, HasRun: c.hasRun}, self, order, nil); got != c.want {
 			t.Errorf("%+v: %t", c, got)
 		}

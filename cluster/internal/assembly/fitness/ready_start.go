@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -38,7 +39,7 @@ func (s Start) followsRestart() bool {
 }
 
 // awaited returns the last holder of a unit, if the unit can be expected to run again when that lease has ended.
-func (s Start) awaited(o model.Order) (holder model.Member, waits bool) {
+func (s Start) awaited(o record.Order) (holder model.Member, waits bool) {
 	switch {
 	case o.Active != nil:
 		holder, waits = o.Active.Member, !o.LostAt.IsZero() && MayAwaitLeases(s.StartAfter, s.Now.Sub(o.LostAt))
@@ -50,7 +51,7 @@ func (s Start) awaited(o model.Order) (holder model.Member, waits bool) {
 }
 
 // JudgeStart reports a process as not ready while any of the orders waits for the lease of a lost active.
-func JudgeStart(s Start, orders []model.Order, readErr error) Verdict {
+func JudgeStart(s Start, orders []record.Order, readErr error) Verdict {
 	switch {
 	case readErr != nil:
 		return notReady(Behind, "the orders cannot be read: %w", readErr)

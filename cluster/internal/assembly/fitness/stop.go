@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -85,7 +86,7 @@ func placesLost(s admin.Status, units *spec.Units, member string) (losses []admi
 		groups[s.Groups[i].Name] = &s.Groups[i]
 	}
 	for _, i := range s.Instances {
-		if i.Role != app.Standby.String() || i.Phase != model.Running.String() {
+		if i.Role != app.Standby.String() || i.Phase != record.Running.String() {
 			continue
 		}
 		unit := i.Name[:strings.LastIndexByte(i.Name, '/')]
@@ -100,7 +101,7 @@ func placesLost(s admin.Status, units *spec.Units, member string) (losses []admi
 			continue
 		}
 		var left []string
-		if g.Active != "" && g.Active != member && g.Phase == model.Running.String() {
+		if g.Active != "" && g.Active != member && g.Phase == record.Running.String() {
 			left = append(left, g.Active)
 		}
 		for _, other := range g.Standby {

@@ -3,6 +3,7 @@ package rollout
 import (
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -22,10 +23,10 @@ func (a Attempt) IsStale(s *spec.Spec) bool {
 }
 
 // Deaths returns the names of the processes that were lost on trial, by revision.
-func Deaths(attempts []Attempt, s *spec.Spec, members []model.MemberStatus) map[string][]string {
+func Deaths(attempts []Attempt, s *spec.Spec, members []record.MemberStatus) map[string][]string {
 	deaths := map[string][]string{}
 	for _, a := range attempts {
-		isWell := func(m model.MemberStatus) bool {
+		isWell := func(m record.MemberStatus) bool {
 			return m.Member == a.Member && (m.State == model.Up || m.State == model.Left)
 		}
 		if !a.IsStale(s) && !slices.ContainsFunc(members, isWell) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -71,7 +71,7 @@ func TestWhatARevisionHasToProveToALeaderBehaviour(t *testing.T) {
 		trial := Trial{Self: "self", Now: now, Deaths: c.deaths, Signs: c.signs, Spec: &spec.Spec{Members: map[string]spec.Member{}}, up: map[string]store.MemberRecord{}}
 		for member, revision := range map[string]string{"old": "a", "self": "b", "twin": "b", "canary": "c"} {
 			trial.Spec.Members[member] = spec.Member{Labels: map[string]string{RevisionLabel: revision}}
-			trial.up[member] = store.MemberRecord{Program: &model.Program{Unproven: member == "canary"}}
+			trial.up[member] = store.MemberRecord{Program: &record.Program{Unproven: member == "canary"}}
 		}
 		l := Leader{Group: "locks", Calls: c.calls, Leads: c.leads}
 		if c.leads != "" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -47,7 +48,7 @@ func (t Trial) isPassedTwin(name string) bool {
 // the units of Immovable.
 func (t Trial) NextShare() (next model.Unit, found bool) {
 	t = t.indexed()
-	held, movable := map[string]int{}, []*model.Order(nil)
+	held, movable := map[string]int{}, []*record.Order(nil)
 	for _, u := range t.Units.All {
 		o := t.Records.Orders[u.Name].Order
 		if o == nil || o.Active == nil || !t.isShared(u) {
@@ -77,7 +78,7 @@ func (t Trial) isShared(u spec.Unit) bool {
 
 // indexed returns the trial with its members in contact by name, and its reports by unit.
 func (t Trial) indexed() Trial {
-	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*model.Report{}
+	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*record.Report{}
 	for _, m := range t.Records.Membership.Members {
 		if m.State == model.Up {
 			t.up[m.Member.Name] = t.Records.Members[m.Member]

@@ -3,6 +3,7 @@ package rollout
 import (
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -17,7 +18,7 @@ type Silences struct {
 }
 
 // Look takes the states of the members, and returns those that do not count as silent. Looks that are too far apart prove nothing.
-func (s Silences) Look(members []model.MemberStatus, now time.Time) (next Silences, running []model.MemberStatus) {
+func (s Silences) Look(members []record.MemberStatus, now time.Time) (next Silences, running []record.MemberStatus) {
 	if now.Sub(s.looked) > SilentFor/2 {
 		s.since = nil
 	}

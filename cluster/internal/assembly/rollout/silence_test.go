@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -20,9 +21,9 @@ func TestWhenASuspectMemberNoLongerHoldsUpAFile(t *testing.T) {
 		"ssssss....s": true,
 	} {
 		var s Silences
-		var running []model.MemberStatus
+		var running []record.MemberStatus
 		for i, letter := range looks {
-			m := model.MemberStatus{Member: model.Member{Name: "w1", Incarnation: 1}, State: model.Suspect}
+			m := record.MemberStatus{Member: model.Member{Name: "w1", Incarnation: 1}, State: model.Suspect}
 			switch letter {
 			case '.':
 				continue
@@ -31,7 +32,7 @@ func TestWhenASuspectMemberNoLongerHoldsUpAFile(t *testing.T) {
 			case 'n':
 				m.Member.Incarnation++
 			}
-			s, running = s.Look([]model.MemberStatus{m}, time.Unix(int64(2*i), 0))
+			s, running = s.Look([]record.MemberStatus{m}, time.Unix(int64(2*i), 0))
 		}
 		if (len(running) == 1) != counts {
 			t.Errorf("%s: %v count as running", looks, running)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -42,7 +43,7 @@ type Trial struct {
 	Deaths    int                 // processes of this revision that were lost on trial
 
 	up      map[string]store.MemberRecord // by name, the members in contact
-	reports map[model.Unit][]*model.Report
+	reports map[model.Unit][]*record.Report
 }
 
 // A Doubt is a group that a revision has yet to prove itself for.
@@ -59,7 +60,7 @@ type Doubt struct {
 
 // Doubts returns those of this member's revision. Without any, it has passed. The caller keeps the histories for the next call.
 func (t Trial) Doubts() (doubts []Doubt, histories map[string]History) {
-	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*model.Report{}
+	t.up, t.reports = map[string]store.MemberRecord{}, map[model.Unit][]*record.Report{}
 	for _, m := range t.Records.Membership.Members {
 		if m.State == model.Up {
 			t.up[m.Member.Name] = t.Records.Members[m.Member]
@@ -118,8 +119,8 @@ func (t Trial) survey(units []spec.Unit) (s survey) {
 		if o == nil || len(o.Completed) > 0 {
 			continue
 		}
-		failed := slices.IndexFunc(o.Failures, func(f model.Failure) bool { return !f.Lost && t.isOwn(f) })
-		s.failsElsewhere = s.failsElsewhere || slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return !f.Lost && !t.isOwn(f) })
+		failed := slices.IndexFunc(o.Failures, func(f record.Failure) bool { return !f.Lost && t.isOwn(f) })
+		s.failsElsewhere = s.failsElsewhere || slices.ContainsFunc(o.Failures, func(f record.Failure) bool { return !f.Lost && !t.isOwn(f) })
 		holder := cmp.Or(o.Active, o.Previous)
 		s.hasUnit = s.hasUnit || (o.Active != nil && t.shares(o.Active.Member.Name))
 		mine := t.canTake(u, holder)
@@ -258,7 +259,7 @@ func (t Trial) others(u spec.Unit) []string {
 }
 
 // canTake reports whether a unit can be told to move to this member: it follows no other unit, and would not go back to a better tier.
-func (t Trial) canTake(u spec.Unit, holder *model.Activation) bool {
+func (t Trial) canTake(u spec.Unit, holder *record.Activation) bool {
 	tierOf := func(name string) int {
 		return slices.IndexFunc(u.Tiers, func(tier spec.Tier) bool { return slices.Contains(tier, name) })
 	}
@@ -276,7 +277,7 @@ func (t Trial) shares(name string) bool {
 }
 
 // isOwn reports whether a failure is one of this revision. An earlier process of a name may have had any revision.
-func (t Trial) isOwn(f model.Failure) bool {
+func (t Trial) isOwn(f record.Failure) bool {
 	latest, isUp := t.up[f.Member.Name]
 	return t.shares(f.Member.Name) && (!isUp || latest.Member == f.Member)
 }
@@ -295,7 +296,7 @@ func (t Trial) canariesProve(s survey, h History) bool {
 func healthyAfter(u spec.Unit) time.Duration { return max(leastHealthy, u.MinHealthy.Std()) }
 
 // proves reports whether an activation on this revision has worked for long enough.
-func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
+func (t Trial) proves(u spec.Unit, a *record.Activation) bool {
 	_, isCounted := t.Calls[u.Group]
 	holder, isUp := t.up[a.Member.Name]
 	switch ranFor := t.ranFor(u, a); {
@@ -313,10 +314,10 @@ func (t Trial) proves(u spec.Unit, a *model.Activation) bool {
 }
 
 // ranFor returns for how long all applications of an activation have run.
-func (t Trial) ranFor(u spec.Unit, a *model.Activation) time.Duration {
+func (t Trial) ranFor(u spec.Unit, a *record.Activation) time.Duration {
 	var times []time.Duration
 	for _, r := range t.reports[u.Name] {
-		if r.Member == a.Member && r.Role == app.Active && r.Phase == model.Running && !r.Since.IsZero() {
+		if r.Member == a.Member && r.Role == app.Active && r.Phase == record.Running && !r.Since.IsZero() {
 			times = append(times, t.Now.Sub(r.Since))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -132,21 +133,21 @@ func TestWhatARevisionHasToProve(t *testing.T) {
 		}
 		s := file.With(map[string]spec.Member{"old": old, "far": of("other", "a"), "self": of("worker", "b"), "twin": of("worker", "b")})
 		unit, active := s.Units().All[0].Name, model.Member{Name: c.active, Incarnation: 1}
-		order := &model.Order{Unit: unit}
+		order := &record.Order{Unit: unit}
 		records := store.View{Orders: map[model.Unit]store.Order{unit: {Order: order}}}
 		records.Members = map[model.Member]store.MemberRecord{}
 		for name, isUp := range map[string]bool{"old": !c.oldIsGone, "twin": !c.died, "self": true} {
 			if m := (model.Member{Name: name, Incarnation: 1}); isUp {
-				records.Membership.Members = append(records.Membership.Members, model.MemberStatus{Member: m, State: model.Up})
-				records.Members[m] = store.MemberRecord{Member: m, File: "old", Program: &model.Program{More: !c.lacks, Unproven: c.unproven}}
+				records.Membership.Members = append(records.Membership.Members, record.MemberStatus{Member: m, State: model.Up})
+				records.Members[m] = store.MemberRecord{Member: m, File: "old", Program: &record.Program{More: !c.lacks, Unproven: c.unproven}}
 			}
 		}
 		if c.active != "" {
-			order.Active = &model.Activation{Member: active, Apps: []string{"till"}}
-			records.Reports = []*model.Report{{Member: active, Instance: model.Instance{Unit: unit, App: "till"}, Role: app.Active, Phase: model.Running, Since: now.Add(-c.ranFor)}}
+			order.Active = &record.Activation{Member: active, Apps: []string{"till"}}
+			records.Reports = []*record.Report{{Member: active, Instance: model.Instance{Unit: unit, App: "till"}, Role: app.Active, Phase: record.Running, Since: now.Add(-c.ranFor)}}
 		}
 		if c.failed != "" {
-			order.Failures = []model.Failure{{Member: model.Member{Name: strings.TrimPrefix(c.failed, "former "), Incarnation: 1 - uint64(strings.Count(c.failed, "former"))}, Err: "exit status 1"}}
+			order.Failures = []record.Failure{{Member: model.Member{Name: strings.TrimPrefix(c.failed, "former "), Incarnation: 1 - uint64(strings.Count(c.failed, "former"))}, Err: "exit status 1"}}
 		}
 		got := ""
 		trial := c.facts

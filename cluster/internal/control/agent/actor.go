@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -61,7 +62,7 @@ type Config struct {
 	// the place of a command of the same name.
 	Preflight Preflight
 	// GuardDir is where Process keeps the guards of commands; zero if that is not known.
-	GuardDir model.GuardDir
+	GuardDir record.GuardDir
 	// Revision is set if the process has a revision, and so is unproven until it is told Proven. For each specification of the cluster,
 	// it returns the one by which applications start here. It must not block.
 	Revision func(*store.Specification) *store.Specification
@@ -104,7 +105,7 @@ func (cfg Config) Props() *actor.Props {
 		state.file, state.formerEnd = &cfg.File, cfg.FormerEnd
 		state.fileIn = cfg.FileIn
 		state.preflights = cfg.Preflight != nil
-		state.program = model.NewProgram(cfg.Apps, cfg.Process != nil)
+		state.program = record.NewProgram(cfg.Apps, cfg.Process != nil)
 		state.program.GuardDir = cfg.GuardDir
 		state.hasRevision = cfg.Revision != nil
 		state.program.Unproven = state.hasRevision
@@ -294,7 +295,7 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 }
 
 func (h *shell) show(e show) {
-	h.quiesced = h.quiesced || e.report.Phase == model.Quiesced
+	h.quiesced = h.quiesced || e.report.Phase == record.Quiesced
 	if h.Here != nil {
 		h.Here.show(e)
 	}
@@ -376,32 +377,32 @@ func (m missing) Start(*app.Context, app.Start) error {
 }
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
-func reportOf(instance model.Instance, r appctrl.Report) model.Report {
-	return model.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Crashed: r.Crashed, Maintenance: r.Maintenance}
+func reportOf(instance model.Instance, r appctrl.Report) record.Report {
+	return record.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Crashed: r.Crashed, Maintenance: r.Maintenance}
 }
 
 func restartOf(r spec.Restart) appctrl.Restart {
 	return map[spec.Restart]appctrl.Restart{spec.Transient: appctrl.Transient, spec.Temporary: appctrl.Temporary}[r]
 }
 
-func phaseOf(p appctrl.Phase) model.Phase {
+func phaseOf(p appctrl.Phase) record.Phase {
 	switch p {
 	case appctrl.Idle:
-		return model.Idle
+		return record.Idle
 	case appctrl.Starting:
-		return model.Starting
+		return record.Starting
 	case appctrl.Running:
-		return model.Running
+		return record.Running
 	case appctrl.Quiescing:
-		return model.Quiescing
+		return record.Quiescing
 	case appctrl.Quiesced:
-		return model.Quiesced
+		return record.Quiesced
 	case appctrl.Stopping:
-		return model.Stopping
+		return record.Stopping
 	case appctrl.Failed:
-		return model.Failed
+		return record.Failed
 	case appctrl.Completed:
-		return model.Completed
+		return record.Completed
 	}
-	return model.Unreported
+	return record.Unreported
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -18,12 +19,12 @@ func BenchmarkReport(b *testing.B) {
 			a := started(b, fmt.Sprintf("- {name: pair, copies: %d, members: [a1, b1], pair: {active: [switch]}}", n))
 			var orders []store.Order
 			for _, u := range a.spec.Units.All {
-				orders = append(orders, store.Order{Order: &model.Order{Unit: u.Name, Epoch: 1, Active: &model.Activation{Member: a.self, Epoch: 1}}, Term: 1})
+				orders = append(orders, store.Order{Order: &record.Order{Unit: u.Name, Epoch: 1, Active: &record.Activation{Member: a.self, Epoch: 1}}, Term: 1})
 			}
 			step(a, learned{orders: orders})
-			now, phases := time.Now(), []model.Phase{model.Starting, model.Running}
+			now, phases := time.Now(), []record.Phase{record.Starting, record.Running}
 			for i := 0; b.Loop(); i++ {
-				r := model.Report{Instance: a.instances[i%n].name, Phase: phases[i/n%2], Role: app.Active, Epoch: 1}
+				r := record.Report{Instance: a.instances[i%n].name, Phase: phases[i/n%2], Role: app.Active, Epoch: 1}
 				_, effects := step(a, reported{report: r, at: now})
 				for _, e := range effects {
 					if w, ok := e.(write); ok {
@@ -42,7 +43,7 @@ func BenchmarkOrder(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			a := started(b, "- {name: pair, copies: 10000, members: [a1, b1], pair: {active: [switch]}}")
 			for i := 0; b.Loop(); i++ {
-				o := model.Order{Unit: a.spec.Units.All[i%len(a.spec.Units.All)].Name, Epoch: uint64(i + 1), Active: &model.Activation{Member: active, Epoch: uint64(i + 1)}}
+				o := record.Order{Unit: a.spec.Units.All[i%len(a.spec.Units.All)].Name, Epoch: uint64(i + 1), Active: &record.Activation{Member: active, Epoch: uint64(i + 1)}}
 				step(a, learned{orders: []store.Order{{Order: &o, Term: 1}}})
 			}
 		})

@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -38,9 +39,9 @@ type agent struct {
 	file *string              // see store.MemberRecord.File; nil: the member does not tell
 	// fileIn is Config.FileIn.
 	fileIn    func(*store.Specification) string
-	formerEnd crashloop.End  // see store.MemberRecord.FormerEnd
-	joinedAt  uint64         // see store.MemberRecord.JoinedAt; zero until the member has caught up
-	program   *model.Program // of this member
+	formerEnd crashloop.End   // see store.MemberRecord.FormerEnd
+	joinedAt  uint64          // see store.MemberRecord.JoinedAt; zero until the member has caught up
+	program   *record.Program // of this member
 	self      model.Member
 	phase     phase
 	patience  time.Duration // of the stop
@@ -237,16 +238,16 @@ func (a *agent) count(i *instance) {
 
 // report keeps what an instance said for the dictionary. One that is absent, as it shall be, needs no report unless somebody
 // waits for it.
-func (a *agent) report(i *instance, r model.Report, at time.Time) {
-	i.quiet = r.Phase == model.Idle || r.Phase == model.Failed || r.Phase == model.Completed
-	i.quiesced = r.Phase == model.Quiesced
+func (a *agent) report(i *instance, r record.Report, at time.Time) {
+	i.quiet = r.Phase == record.Idle || r.Phase == record.Failed || r.Phase == record.Completed
+	i.quiesced = r.Phase == record.Quiesced
 	a.count(i)
-	if r.Phase == model.Failed && !a.condemned && a.phase == serving && slices.Contains(i.place.unit.Vital, i.name.App) {
+	if r.Phase == record.Failed && !a.condemned && a.phase == serving && slices.Contains(i.place.unit.Vital, i.name.App) {
 		a.condemned = true
 		a.do(condemn{i.name, r.Err})
 	}
 	r.Member = a.self
-	if r.Phase == model.Running && r.Role == app.Active && r.Epoch >= i.unusedHandover {
+	if r.Phase == record.Running && r.Role == app.Active && r.Epoch >= i.unusedHandover {
 		i.unusedHandover = 0
 	}
 	var dropped int
@@ -254,17 +255,17 @@ func (a *agent) report(i *instance, r model.Report, at time.Time) {
 		a.do(dropHandover{i.name, dropped})
 	}
 	r.HandoverUnused = r.Phase.Over() && i.unusedHandover != 0 && r.Epoch == i.unusedHandover
-	if r.Phase == model.Idle && i.goal.Want == appctrl.Absent && r.Err == "" && a.phase == serving && !i.place.awaited {
+	if r.Phase == record.Idle && i.goal.Want == appctrl.Absent && r.Err == "" && a.phase == serving && !i.place.awaited {
 		a.withdraw(i)
 		return
 	}
 	if i.goal.Want == appctrl.Active && r.Role == app.Active {
 		r.Start = app.Start{Kind: i.goal.Kind, From: i.goal.From}.String()
-		if r.Phase == model.Running {
+		if r.Phase == record.Running {
 			r.Since = at.Round(0).UTC()
 		}
 	}
-	if r.Phase == model.Running && r.Role == app.Standby {
+	if r.Phase == record.Running && r.Role == app.Standby {
 		r.Lag = i.lag
 	}
 	a.define(i, &r)
@@ -273,12 +274,12 @@ func (a *agent) report(i *instance, r model.Report, at time.Time) {
 
 // said says whether there is a report of an instance, beyond its probe.
 func (i *instance) said() bool {
-	return i.slot.report != nil && i.slot.report.Phase != model.Unreported
+	return i.slot.report != nil && i.slot.report.Phase != record.Unreported
 }
 
 // withdraw takes the report of an instance back.
 func (a *agent) withdraw(i *instance) {
-	a.say(i, &model.Report{Member: a.self, Instance: i.name})
+	a.say(i, &record.Report{Member: a.self, Instance: i.name})
 }
 
 // ended forgets an instance's controller. One that crashed has left its role: that is a failure of the instance.
@@ -297,7 +298,7 @@ func (a *agent) ended(i *instance, err error) {
 		return
 	}
 	if err != nil && told {
-		a.report(i, model.Report{Instance: i.name, Phase: model.Failed, Epoch: goal.Epoch, Err: err.Error()}, time.Time{})
+		a.report(i, record.Report{Instance: i.name, Phase: record.Failed, Epoch: goal.Epoch, Err: err.Error()}, time.Time{})
 	}
 	a.renewed(i.place)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -24,7 +25,7 @@ type (
 	}
 	// reported is what an instance's controller said, and when; ended that it is gone, with an error if it crashed.
 	reported struct {
-		report  model.Report
+		report  record.Report
 		config  app.Config // by which the instance runs
 		refuses bool       // to go on by the one that it was told
 		at      time.Time
@@ -112,7 +113,7 @@ type (
 	shutDown struct{ instance model.Instance }
 	// show makes a report readable on this member, before anybody else hears of it. One that is not known takes it back.
 	show struct {
-		report *model.Report
+		report *record.Report
 		term   lease.Term // under which the member is active for the unit, if it is
 	}
 	write struct {

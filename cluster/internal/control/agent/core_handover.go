@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -14,7 +15,7 @@ type offer struct {
 
 // after returns the offer that stands after a report, and the size of one that the report withdraws too early. ordered is the epoch of the
 // unit's latest order.
-func (o offer) after(r model.Report, ordered uint64) (next offer, dropped int) {
+func (o offer) after(r record.Report, ordered uint64) (next offer, dropped int) {
 	switch {
 	case len(r.Handover) == 0 && max(ordered, r.Epoch) <= o.epoch:
 		return offer{}, o.size

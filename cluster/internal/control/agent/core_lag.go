@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // lagStep is a change of a lag that matters to nobody.
@@ -17,7 +17,7 @@ func (a *agent) lagged(i *instance, lag time.Duration) {
 		return
 	}
 	i.lag = lag
-	if r := i.slot.report; r != nil && r.Phase == model.Running && r.Role == app.Standby && i.alive {
+	if r := i.slot.report; r != nil && r.Phase == record.Running && r.Role == app.Standby && i.alive {
 		changed := *r
 		changed.Lag = lag
 		a.say(i, &changed)

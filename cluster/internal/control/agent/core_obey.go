@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -75,7 +76,7 @@ func (a *agent) place(o store.Order) *place {
 }
 
 // concerns says whether an order gives a member something to do, or waits for it.
-func concerns(o *model.Order, member model.Member) bool {
+func concerns(o *record.Order, member model.Member) bool {
 	return o.Active != nil && o.Active.Member == member || o.Previous != nil && o.Previous.Member == member || slices.Contains(o.Standby, member)
 }
 
@@ -91,7 +92,7 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 			a.withdraw(i)
 		case !hasAnswered && i.place.awaited: // the activation was over before this member heard of it
 			i.spent = max(i.spent, goal.Epoch)
-			a.say(i, &model.Report{Member: a.self, Instance: i.name, Phase: model.Idle, Epoch: goal.Epoch})
+			a.say(i, &record.Report{Member: a.self, Instance: i.name, Phase: record.Idle, Epoch: goal.Epoch})
 		}
 		return
 	case goal.Want == appctrl.Active && goal.Epoch <= i.spent:
@@ -118,7 +119,7 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 }
 
 // goal is what an order means for one instance on this member.
-func (a *agent) goal(i *instance, o *model.Order) appctrl.Goal {
+func (a *agent) goal(i *instance, o *record.Order) appctrl.Goal {
 	wasActive := o.Previous != nil && o.Previous.Member == a.self
 	switch active := o.Active; {
 	case slices.Contains(o.Completed, i.name.App), !slices.Contains(i.place.unit.Run, i.name.App):
@@ -146,8 +147,8 @@ func (a *agent) goal(i *instance, o *model.Order) appctrl.Goal {
 }
 
 // siblingHasFailed reports whether an instance of Go code has lost its activation through another application of its unit.
-func siblingHasFailed(i *instance, o *model.Order) bool {
-	return !i.place.defined[i.name.App].Guarded() && slices.ContainsFunc(o.Failures, func(f model.Failure) bool {
+func siblingHasFailed(i *instance, o *record.Order) bool {
+	return !i.place.defined[i.name.App].Guarded() && slices.ContainsFunc(o.Failures, func(f record.Failure) bool {
 		endedActivation := f.Member == o.Previous.Member && f.Epoch == o.Previous.Epoch
 		return endedActivation && f.Instance.App != "" && f.Instance != i.name
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -20,7 +21,7 @@ import (
 
 // A progress is what the controller of an instance in an ordered unit has reported last.
 type progress struct {
-	phase    model.Phase
+	phase    record.Phase
 	role     app.Role
 	epoch    uint64
 	waits    appctrl.Wait
@@ -103,7 +104,7 @@ func (a *agent) clearWay(first *instance, later []*instance) bool {
 			continue
 		}
 		free = false
-		if i.progress.phase == model.Running && !i.progress.yielding {
+		if i.progress.phase == record.Running && !i.progress.yielding {
 			i.progress.yielding = true
 			a.do(yield{i.name, first.name.App})
 		}
@@ -116,10 +117,10 @@ func (a *agent) inRole(i *instance) bool {
 	if i.progress == nil || i.progress.waits == appctrl.ToStart {
 		return false
 	}
-	if i.progress.phase == model.Quiesced {
+	if i.progress.phase == record.Quiesced {
 		return i.goal.Want == appctrl.Absent || a.phase == stopping || i.place.renewing || i.place.vacated
 	}
-	return i.progress.phase == model.Running || passing(i.progress.phase)
+	return i.progress.phase == record.Running || passing(i.progress.phase)
 }
 
 // holdsUpLater says whether an instance is not yet where the order wants it.
@@ -131,5 +132,5 @@ func (a *agent) holdsUpLater(i *instance) bool {
 	case at == nil || at.role != roleOf(goal) || at.epoch != goal.Epoch:
 		return true
 	}
-	return at.phase != model.Running && at.phase != model.Completed
+	return at.phase != record.Running && at.phase != record.Completed
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
@@ -38,7 +38,7 @@ type outbox struct {
 // A slot is one record: as it shall be, and as the dictionary has it once the write under way is done.
 type slot struct {
 	key     string
-	report  *model.Report // what want says, if that is a report
+	report  *record.Report // what want says, if that is a report
 	want    string
 	have    string // unsure after a write that failed
 	waits   bool   // it is in outbox.waiting
@@ -110,7 +110,7 @@ func (b *outbox) goOn(key string) {
 }
 
 // say keeps what there is to say of an instance: for the dictionary, and on this member at once.
-func (a *agent) say(i *instance, r *model.Report) {
+func (a *agent) say(i *instance, r *record.Report) {
 	whole := a.withProbe(i, r)
 	a.do(show{report: whole, term: i.place.term})
 	i.slot.report, i.slot.term = r, termOf(whole, i.place.defined[i.name.App], i.slot.term, i.place.term)
@@ -122,11 +122,11 @@ func (a *agent) say(i *instance, r *model.Report) {
 //
 // Once the term of an active service is over, the member's guard may have stored that its stop is overdue. A report that it still runs or stops
 // would replace that, and the leader would take the end of the lease for the end of the service.
-func termOf(r *model.Report, defined spec.Application, former, ordered lease.Term) lease.Term {
+func termOf(r *record.Report, defined spec.Application, former, ordered lease.Term) lease.Term {
 	switch {
 	case r.StopFailed, r.Phase.Over(), !defined.OutlivesKill():
 		return 0
-	case r.Phase == model.Quiescing, r.Phase == model.Stopping:
+	case r.Phase == record.Quiescing, r.Phase == record.Stopping:
 		return former
 	case r.Role == app.Active:
 		return ordered
@@ -214,8 +214,8 @@ func pauseAfter(n int) time.Duration {
 }
 
 // reduced is a report without its handover and with a short error that says why; nil if there is no report.
-func reduced(r *model.Report, why error) *model.Report {
-	if r == nil || r.Phase == model.Unreported {
+func reduced(r *record.Report, why error) *record.Report {
+	if r == nil || r.Phase == record.Unreported {
 		return nil
 	}
 	smaller, was := *r, r.Err

@@ -5,7 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // allSteps is how many steps an instance has done that waits for nobody and that nobody waits for.
@@ -19,7 +19,7 @@ func (a *agent) pace(i *instance, ev reported) {
 		return
 	}
 	i.steps, i.try = ev.steps, ev.attempt // zero unless it waits
-	if ev.report.Phase == model.Running || ev.report.Phase == model.Completed {
+	if ev.report.Phase == record.Running || ev.report.Phase == record.Completed {
 		i.steps = allSteps
 	}
 	least := allSteps

@@ -12,7 +12,7 @@ import (
 // inspected is what the preflights of a specification have found.
 type inspected struct {
 	of     *store.Specification
-	unable map[string]string         // see model.Program
+	unable map[string]string         // see record.Program
 	advice map[string]model.Timeouts // likewise
 }
 

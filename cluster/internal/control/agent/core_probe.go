@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -34,9 +35,9 @@ type watch struct {
 	haste    time.Duration
 	question question // what a probe that began now would answer
 
-	found  *model.Probe // the latest; nil: there is none yet
-	told   *model.Probe // in the latest report
-	toldAt time.Time    // when a probe was last the reason for one
+	found  *record.Probe // the latest; nil: there is none yet
+	told   *record.Probe // in the latest report
+	toldAt time.Time     // when a probe was last the reason for one
 
 	floor     floor
 	claims    claims
@@ -58,7 +59,7 @@ type question struct {
 type call struct {
 	question
 	deposes bool
-	told    model.Definition // see model.Probe
+	told    model.Definition // see record.Probe
 }
 
 type (
@@ -130,7 +131,7 @@ func (a *agent) watchAll() {
 		}
 		p := a.places[unit.Name]
 		if p == nil && candidate[unit.Rules] {
-			p = &place{unit: unit, defined: a.spec.Spec.Applications, order: store.Order{Order: &model.Order{Unit: unit.Name}}}
+			p = &place{unit: unit, defined: a.spec.Spec.Applications, order: store.Order{Order: &record.Order{Unit: unit.Name}}}
 			if o, known := a.early[unit.Name]; known {
 				p.order = o
 				delete(a.early, unit.Name)
@@ -179,7 +180,7 @@ func (a *agent) unwatch(i *instance) {
 
 // repeat says the latest of an instance again, with its present probe.
 func (a *agent) repeat(i *instance) {
-	r := model.Report{Instance: i.name}
+	r := record.Report{Instance: i.name}
 	if i.slot.report != nil {
 		r = *i.slot.report
 	}
@@ -188,12 +189,12 @@ func (a *agent) repeat(i *instance) {
 }
 
 // withProbe completes what is said of an instance. If that has changed since, the probe is stale, and another begins.
-func (a *agent) withProbe(i *instance, r *model.Report) *model.Report {
+func (a *agent) withProbe(i *instance, r *record.Report) *record.Report {
 	w := i.watch
 	if w == nil {
 		return r
 	}
-	if was := cmp.Or(i.slot.report, &model.Report{}); was.Phase != r.Phase || was.Role != r.Role || was.Epoch != r.Epoch {
+	if was := cmp.Or(i.slot.report, &record.Report{}); was.Phase != r.Phase || was.Role != r.Role || was.Epoch != r.Epoch {
 		w.question.change++
 		w.wasActive, w.misses = false, 0
 		w.claims.droppedAt = time.Time{}
@@ -209,13 +210,13 @@ func (a *agent) withProbe(i *instance, r *model.Report) *model.Report {
 		return r
 	}
 	whole := *r
-	whole.Probe, whole.Phase = w.found, cmp.Or(r.Phase, model.Idle)
+	whole.Probe, whole.Phase = w.found, cmp.Or(r.Phase, record.Idle)
 	return &whole
 }
 
 // passing says whether a callback is about to end a phase.
-func passing(p model.Phase) bool {
-	return p == model.Starting || p == model.Quiescing || p == model.Stopping
+func passing(p record.Phase) bool {
+	return p == record.Starting || p == record.Quiescing || p == record.Stopping
 }
 
 // review probes at once if the order or the controller has changed what the leader needs to know.
@@ -245,9 +246,9 @@ func (a *agent) review(w *watch) {
 	}
 }
 
-func serviceOf(o *model.Order) model.Service {
+func serviceOf(o *record.Order) record.Service {
 	if o == nil || o.Service == nil {
-		return model.Service{}
+		return record.Service{}
 	}
 	return *o.Service
 }
@@ -289,7 +290,7 @@ func (a *agent) begin(w *watch, deposes bool) {
 		e.site.Sync, e.site.HasSync = w.claims.binding(mark), mark.HasSync || w.claims.has
 	}
 	if r := i.slot.report; r != nil && i.alive {
-		e.running = passing(r.Phase) || r.Phase == model.Running || r.Phase == model.Quiesced
+		e.running = passing(r.Phase) || r.Phase == record.Running || r.Phase == record.Quiesced
 	}
 	if deposes {
 		e.within = e.defined.StopWithin()
@@ -341,5 +342,5 @@ func (w *watch) surveyed() bool {
 
 func (i *instance) runsAs(role app.Role) bool {
 	r := i.slot.report
-	return i.alive && r != nil && r.Phase == model.Running && r.Role == role
+	return i.alive && r != nil && r.Phase == record.Running && r.Role == role
 }

@@ -10,20 +10,20 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // A floor trails the position of an active.
 type floor struct {
-	epoch uint64 // see model.Probe
+	epoch uint64 // see record.Probe
 	point app.Point
-	peak  model.Peak
+	peak  record.Peak
 	next  app.Point // takes the place of point when its time has come
 	since time.Time
 }
 
 // trail takes a position of the active.
-func (f *floor) trail(peak model.Peak, at time.Time, step time.Duration) {
+func (f *floor) trail(peak record.Peak, at time.Time, step time.Duration) {
 	same := f.peak.Epoch == peak.Epoch && f.peak.History == peak.History
 	f.peak = peak
 	if same && at.Sub(f.since) < step {
@@ -36,7 +36,7 @@ func (f *floor) trail(peak model.Peak, at time.Time, step time.Duration) {
 }
 
 // syncedBefore returns the latest synced position of a peak's history; zero if none is known.
-func (f *floor) syncedBefore(peak model.Peak) uint64 {
+func (f *floor) syncedBefore(peak record.Peak) uint64 {
 	if f.peak.Epoch != peak.Epoch || f.peak.History != peak.History {
 		return 0
 	}
@@ -56,7 +56,7 @@ func (a *agent) take(w *watch, ev probed) {
 		silence = step
 		if a.checkActive(w, &found) {
 			stored := serviceOf(i.place.order.Order).Marks[i.name.App]
-			peak := model.Peak{Epoch: i.slot.report.Epoch, History: found.History, Position: found.Position, Synced: min(ev.result.Synced, found.Position)}
+			peak := record.Peak{Epoch: i.slot.report.Epoch, History: found.History, Position: found.Position, Synced: min(ev.result.Synced, found.Position)}
 			if w.claims.putOffDrop(&found, stored, ev.at, ev.leaseEnd.Add(-a.spec.Spec.Timing.Lease.Std())) {
 				peak.Synced = w.floor.syncedBefore(peak) // the dropped member has not confirmed the probe's position
 			}
@@ -104,18 +104,18 @@ const maxSync = 16
 // maxForks is how many of a Probe.Forks are reported. To leave the oldest out is safe.
 const maxForks = 8
 
-func probeOf(p app.Probe, err error) model.Probe {
+func probeOf(p app.Probe, err error) record.Probe {
 	if err != nil {
-		return model.Probe{Reason: model.OneLine(err.Error())}
+		return record.Probe{Reason: record.OneLine(err.Error())}
 	}
 	if p.Role != app.FoundStopped && p.Role != app.FoundStandby && p.Role != app.FoundActive {
-		return model.Probe{Reason: model.OneLine(cmp.Or(p.Reason, fmt.Sprintf("the probe has found the role %q", p.Role)))}
+		return record.Probe{Reason: record.OneLine(cmp.Or(p.Reason, fmt.Sprintf("the probe has found the role %q", p.Role)))}
 	}
-	found := model.Probe{Role: p.Role, HasPosition: p.HasPosition, HasLag: p.HasLag, Unpromotable: p.Unpromotable, Reason: model.OneLine(p.Reason)}
+	found := record.Probe{Role: p.Role, HasPosition: p.HasPosition, HasLag: p.HasLag, Unpromotable: p.Unpromotable, Reason: record.OneLine(p.Reason)}
 	if found.Empty = p.Empty; p.Empty {
 		found.HasPosition = false
 	} else {
-		found.Database, found.History = model.OneLine(p.Database), model.OneLine(p.History)
+		found.Database, found.History = record.OneLine(p.Database), record.OneLine(p.History)
 	}
 	if found.HasPosition {
 		found.Position = p.Position
@@ -125,7 +125,7 @@ func probeOf(p app.Probe, err error) model.Probe {
 	}
 	if found.History != "" {
 		for _, fork := range p.Forks[:min(len(p.Forks), maxForks)] {
-			found.Forks = append(found.Forks, app.Point{History: model.OneLine(fork.History), Position: fork.Position})
+			found.Forks = append(found.Forks, app.Point{History: record.OneLine(fork.History), Position: fork.Position})
 		}
 	}
 	if p.Role == app.FoundActive {
@@ -145,7 +145,7 @@ func probeOf(p app.Probe, err error) model.Probe {
 
 // checkActive fails an active whose service has left that role behind its back, or has lost its data. It says whether the probe has found
 // the service active with the unit's data.
-func (a *agent) checkActive(w *watch, found *model.Probe) bool {
+func (a *agent) checkActive(w *watch, found *record.Probe) bool {
 	i := w.of
 	if found.Role != app.FoundActive {
 		if found.Role != "" && w.wasActive {
@@ -159,7 +159,7 @@ func (a *agent) checkActive(w *watch, found *model.Probe) bool {
 	w.wasActive, w.misses = true, 0
 	mark, peak := serviceOf(i.place.order.Order).Marks[i.name.App], w.floor.peak
 	if peak.Epoch != i.slot.report.Epoch {
-		peak = model.Peak{}
+		peak = record.Peak{}
 	}
 	if promotion.Continues(mark, peak, found).Code != promotion.Eligible {
 		a.do(crash{i.name, app.Active, "it has lost the unit's data: its probe says " + found.String()})
@@ -186,7 +186,7 @@ func (a *agent) isUnleased(i *instance) bool {
 	return i.watch.found.Role == app.FoundActive && !controlled && o.Epoch > 0 && !o.Maintenance.Covers(a.self.Name) && !a.leftUnguarded(o)
 }
 
-func (a *agent) leftUnguarded(o *model.Order) bool {
+func (a *agent) leftUnguarded(o *record.Order) bool {
 	return o.Maintenance != nil && o.Maintenance.Unguarded == a.self.Name
 }
 
@@ -194,7 +194,7 @@ func (a *agent) leftUnguarded(o *model.Order) bool {
 func (a *agent) deposed(w *watch, err error) {
 	i := w.of
 	if w.undeposed = ""; err != nil {
-		w.undeposed = "it cannot be demoted: " + model.OneLine(err.Error())
+		w.undeposed = "it cannot be demoted: " + record.OneLine(err.Error())
 	}
 	if w.ended {
 		a.obey(i.place.order)

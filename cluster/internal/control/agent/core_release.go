@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -17,7 +18,7 @@ func (release) effect() {}
 func (e release) String() string { return fmt.Sprintf("release %s e%d", e.instance, e.epoch) }
 
 // releaseConfirmed ends the retries of the failed stops that an order confirms, also while the member stops.
-func (a *agent) releaseConfirmed(p *place, o *model.Order) {
+func (a *agent) releaseConfirmed(p *place, o *record.Order) {
 	if p == nil || o == nil {
 		return
 	}

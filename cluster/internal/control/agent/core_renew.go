@@ -6,7 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -17,7 +17,7 @@ import (
 // service reloads, which its probes carry.
 
 // renews has a place go on by the present definition of its unit, and says whether it waits for what runs by the former one.
-func (a *agent) renews(p *place, o *model.Order) bool {
+func (a *agent) renews(p *place, o *record.Order) bool {
 	if p.renewing {
 		return true
 	}
@@ -40,11 +40,11 @@ func (a *agent) renews(p *place, o *model.Order) bool {
 
 // isRenewed says whether what stands by here is to start by the present definition of its unit: the leader says so, or it is to be active
 // with an application that it has never heard of, or without the address that it would take.
-func (a *agent) isRenewed(p *place, o *model.Order, unit spec.Unit) bool {
+func (a *agent) isRenewed(p *place, o *record.Order, unit spec.Unit) bool {
 	if p.holds {
 		return slices.ContainsFunc(o.Active.Apps, func(name string) bool { return !p.matches(o.Active, name) })
 	}
-	return o.Renewal == model.Renewal{Member: a.self, Definition: unit.Definition}
+	return o.Renewal == record.Renewal{Member: a.self, Definition: unit.Definition}
 }
 
 // standsBy says whether the instances of a place stand by, or are about to.
@@ -80,7 +80,7 @@ func (a *agent) redefine(p *place, unit spec.Unit) {
 // awaitAnswer keeps the number of instances that were told another configuration while they ran, and have yet to say what comes of that.
 func (a *agent) awaitAnswer(i *instance) {
 	r := i.slot.report
-	asked := i.alive && r != nil && r.Phase == model.Running && !i.refuses && i.has != a.told(i.place.unit, i)
+	asked := i.alive && r != nil && r.Phase == record.Running && !i.refuses && i.has != a.told(i.place.unit, i)
 	if asked == i.asked {
 		return
 	}
@@ -110,7 +110,7 @@ func (p *place) shutDown(a *agent) {
 }
 
 // starts says whether an order has this member start anything for a unit that it does not do already.
-func (a *agent) starts(p *place, o *model.Order) bool {
+func (a *agent) starts(p *place, o *record.Order) bool {
 	if !p.holds {
 		return slices.Contains(o.Standby, a.self)
 	}
@@ -130,14 +130,14 @@ func (a *agent) renewed(p *place) {
 	}
 	if p.awaited { // no controller has heard of the activation that somebody waits to see ended
 		for _, i := range p.apps {
-			a.report(i, model.Report{Instance: i.name, Phase: model.Idle, Role: app.Standby, Epoch: p.order.Epoch}, time.Time{})
+			a.report(i, record.Report{Instance: i.name, Phase: record.Idle, Role: app.Standby, Epoch: p.order.Epoch}, time.Time{})
 		}
 	}
 	a.obey(p.order)
 }
 
 // define completes what an instance said with the definition that it is about.
-func (a *agent) define(i *instance, r *model.Report) {
+func (a *agent) define(i *instance, r *record.Report) {
 	r.Definition = ""
 	told := a.told(i.place.unit, i)
 	if i.has == told {
@@ -145,9 +145,9 @@ func (a *agent) define(i *instance, r *model.Report) {
 	}
 	unit, known := a.spec.Units.Find(i.name.Unit)
 	switch {
-	case r.Phase == model.Failed:
+	case r.Phase == record.Failed:
 		r.Definition = i.place.unit.Definition
-	case r.Phase != model.Running:
+	case r.Phase != record.Running:
 	case r.Role == app.Standby:
 		r.Definition = i.runs
 	case known && unit.Definition != i.runs && (i.has == told || i.refuses): // else it has yet to answer
@@ -159,7 +159,7 @@ func (a *agent) define(i *instance, r *model.Report) {
 func (a *agent) compare(p *place) {
 	for _, i := range p.apps {
 		r := i.slot.report
-		if r == nil || r.Phase != model.Running || !i.alive {
+		if r == nil || r.Phase != record.Running || !i.alive {
 			continue
 		}
 		changed := *r

@@ -6,6 +6,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -56,7 +57,7 @@ func (e tellMaintain) String() string { return fmt.Sprintf("tell %v: %v", e.inst
 func (e detach) String() string       { return "detach " + e.instance.String() }
 
 // activeOf is who is active by an order, without its host.
-func activeOf(o *model.Order) app.Peer {
+func activeOf(o *record.Order) app.Peer {
 	if o.Active == nil || !o.LostAt.IsZero() {
 		return app.Peer{}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // claims are the members that an active has named as holding all its writes. The stored list alone does not release it from one of them: a
@@ -25,7 +25,7 @@ type claims struct {
 // An active that can send but not receive loses its standbys too. Its report of that would bar them from the failover, although the active
 // never hears that it may write without them. The renewal shows that it still receives. To put the report off is safe, because the service
 // waits for every member of the stored list.
-func (c *claims) putOffDrop(found *model.Probe, stored model.Mark, now, leasedFrom time.Time) bool {
+func (c *claims) putOffDrop(found *record.Probe, stored record.Mark, now, leasedFrom time.Time) bool {
 	isStored := stored.SyncNumber == c.number
 	drops := found.HasSync && slices.ContainsFunc(stored.Sync, func(name string) bool { return !slices.Contains(found.Sync, name) })
 	if c.droppedAt.IsZero() {
@@ -40,7 +40,7 @@ func (c *claims) putOffDrop(found *model.Probe, stored model.Mark, now, leasedFr
 }
 
 // claim numbers the list of a probe that has found the active.
-func (c *claims) claim(found *model.Probe) {
+func (c *claims) claim(found *record.Probe) {
 	if found.HasSync != c.has || !slices.Equal(found.Sync, c.latest) {
 		c.number++
 		c.has, c.latest, c.open = found.HasSync, found.Sync, union(c.open, found.Sync)
@@ -49,7 +49,7 @@ func (c *claims) claim(found *model.Probe) {
 }
 
 // binding returns the members that the leader may count on, now or later.
-func (c *claims) binding(stored model.Mark) []string {
+func (c *claims) binding(stored record.Mark) []string {
 	if stored.SyncNumber == c.number {
 		c.open = c.latest
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -18,14 +19,14 @@ func TestNothingStartsThatItsActivationDoesNotName(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := &model.Activation{Member: self, Epoch: 2, Apps: []string{name}, Addresses: []string{address}, Definition: s.Units().All[0].Definition}
-		return learned{specification: &store.Specification{Spec: s, Units: s.Units()}}, learned{orders: []store.Order{{Order: &model.Order{Unit: unit, Epoch: 2, Active: a}}}}
+		a := &record.Activation{Member: self, Epoch: 2, Apps: []string{name}, Addresses: []string{address}, Definition: s.Units().All[0].Definition}
+		return learned{specification: &store.Specification{Spec: s, Units: s.Units()}}, learned{orders: []store.Order{{Order: &record.Order{Unit: unit, Epoch: 2, Active: a}}}}
 	}
 	first, byFirst := version("x", "10.0.0.1", "")
 	moved, byMoved := version("x", "10.0.0.2", "")
 	tuned, byTuned := version("x", "10.0.0.1", ", restarts: 1")
 	renamed, _ := version("y", "10.0.0.1", "")
-	standBy := learned{orders: []store.Order{{Order: &model.Order{Unit: unit, Epoch: 1, Standby: []model.Member{self}}}}}
+	standBy := learned{orders: []store.Order{{Order: &record.Order{Unit: unit, Epoch: 1, Standby: []model.Member{self}}}}}
 	x := model.Instance{Unit: unit, App: "x"}
 	for name, c := range map[string]struct {
 		events []event

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -18,10 +19,10 @@ type Here struct {
 }
 
 // Reports are those of the instances of this member that there is something to say of, in no order. Nobody may change them.
-func (h *Here) Reports() []*model.Report {
+func (h *Here) Reports() []*record.Report {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	all := make([]*model.Report, 0, len(h.said))
+	all := make([]*record.Report, 0, len(h.said))
 	for _, s := range h.said {
 		all = append(all, s.report)
 	}
@@ -30,7 +31,7 @@ func (h *Here) Reports() []*model.Report {
 
 // Report is that of one instance, nil if there is nothing to say of it. What is active may act only while the lease is held in
 // that term.
-func (h *Here) Report(instance model.Instance) (*model.Report, lease.Term) {
+func (h *Here) Report(instance model.Instance) (*record.Report, lease.Term) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s := h.said[instance]
@@ -41,7 +42,7 @@ func (h *Here) show(s show) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case s.report.Phase == model.Unreported:
+	case s.report.Phase == record.Unreported:
 		delete(h.said, s.report.Instance)
 	case h.said == nil:
 		h.said = map[model.Instance]show{s.report.Instance: s}
@@ -51,7 +52,7 @@ func (h *Here) show(s show) {
 }
 
 // KnowsLag says whether the Lag of a standby's report was measured.
-func (h *Here) KnowsLag(r *model.Report) bool {
+func (h *Here) KnowsLag(r *record.Report) bool {
 	_, lagging := h.lagging.Load(r.Instance.App)
 	return lagging || r.Probe != nil && r.Probe.HasLag && !r.Probe.Stale
 }

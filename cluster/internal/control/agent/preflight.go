@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -22,7 +23,7 @@ const (
 )
 
 // A Preflight checks an application without starting it. With prepared, something runs before it that may provide its files.
-type Preflight func(ctx context.Context, definition spec.Application, at app.Site, prepared bool) model.Preflight
+type Preflight func(ctx context.Context, definition spec.Application, at app.Site, prepared bool) record.Preflight
 
 // A candidacy is one way in which this member may have to start an application. Groups that start it alike share one.
 type candidacy struct {
@@ -35,7 +36,7 @@ type inspection struct {
 	candidacy
 	unit   model.Unit // one that it stands for
 	groups []string
-	found  model.Preflight
+	found  record.Preflight
 }
 
 // inspectionsOf lists the commands, addresses and drivers for which a member is a candidate.
@@ -117,7 +118,7 @@ func (h *shell) inspectOnce(ctx context.Context, s *store.Specification, all []*
 			defer cancel()
 			at := app.Site{Instance: model.Instance{Unit: i.unit, App: i.application}.String(), Member: h.Self.Name, Config: i.config, Logger: h.Logger}
 			found := h.Preflight(inTime, a, at, i.prepared)
-			i.found = model.Preflight{Problem: model.OneLine(found.Problem), Timeouts: found.Timeouts.Longest(i.found.Timeouts)}
+			i.found = record.Preflight{Problem: record.OneLine(found.Problem), Timeouts: found.Timeouts.Longest(i.found.Timeouts)}
 		})
 	}
 	running.Wait()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -14,7 +15,7 @@ import (
 type probing struct {
 	agent *agent
 	watch *watch
-	order model.Order
+	order record.Order
 }
 
 func newProbing(t *testing.T, role app.Role) *probing {
@@ -30,16 +31,16 @@ func newProbing(t *testing.T, role app.Role) *probing {
 	}
 	name := model.Instance{Unit: model.Unit{Group: "db"}, App: "db"}
 	p := &probing{agent: newAgent(self)}
-	p.order = model.Order{Unit: name.Unit, Epoch: 1, Active: &model.Activation{Member: active, Epoch: 1, Apps: []string{"db"}}, Standby: []model.Member{standby}}
+	p.order = record.Order{Unit: name.Unit, Epoch: 1, Active: &record.Activation{Member: active, Epoch: 1, Apps: []string{"db"}}, Standby: []model.Member{standby}}
 	step(p.agent, learned{specification: &store.Specification{Spec: s, Units: s.Units()}})
-	p.tell(model.Service{})
-	step(p.agent, reported{report: model.Report{Instance: name, Phase: model.Running, Role: role, Epoch: 1}})
+	p.tell(record.Service{})
+	step(p.agent, reported{report: record.Report{Instance: name, Phase: record.Running, Role: role, Epoch: 1}})
 	p.watch = p.agent.instance(name).watch
 	p.answer(probed{}) // the call that began before the instance ran
 	return p
 }
 
-func (p *probing) tell(s model.Service) {
+func (p *probing) tell(s record.Service) {
 	o := p.order
 	o.Service = &s
 	step(p.agent, learned{orders: []store.Order{{Order: &o, Term: 1}}})
@@ -62,14 +63,14 @@ func finds(role app.Found) probed { return probed{result: app.Probe{Role: role}}
 
 func TestOnlyAProbeThatBeginsAfterASurveyAnswersIt(t *testing.T) {
 	p := newProbing(t, app.Standby)
-	p.tell(model.Service{Survey: model.Survey{Number: 1, For: model.AfterEnd}})
+	p.tell(record.Service{Survey: record.Survey{Number: 1, For: record.AfterEnd}})
 	for want := range uint64(2) {
 		p.answer(finds(app.FoundStandby))
 		if got := p.watch.told.Survey; got != want {
 			t.Errorf("answers survey %d, want %d", got, want)
 		}
 	}
-	p.tell(model.Service{Survey: model.Survey{Number: 2, For: model.AfterEnd}})
+	p.tell(record.Service{Survey: record.Survey{Number: 2, For: record.AfterEnd}})
 	p.answer(probed{pending: true, err: errors.New("too slow")})
 	if got := p.watch.told; got.Survey != 2 || got.Role != "" {
 		t.Errorf("a call that hangs holds the survey up: %+v", got)
@@ -93,7 +94,7 @@ func TestAnActiveCrashesWhenItHasLeftItsRoleOrLostItsData(t *testing.T) {
 		"a lower position":      {[]probed{at("x", 9), at("x", 9), at("x", 8)}, true},
 	} {
 		p := newProbing(t, app.Active)
-		p.tell(model.Service{Marks: map[string]model.Mark{"db": {Database: "x"}}})
+		p.tell(record.Service{Marks: map[string]record.Mark{"db": {Database: "x"}}})
 		for i, answer := range c.answers {
 			if crashes := p.answer(answer); crashes != (c.crashes && i == len(c.answers)-1) {
 				t.Errorf("%s: crashes at answer %d: %v", name, i, crashes)

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/lease"
 	_ "github.com/gendac/gendac/bench/seeded"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -29,14 +30,14 @@ func TestReportsBecomeTheLatest(t *testing.T) {
 	self := model.Member{Name: "a1", Incarnation: 1}
 	rapid.Check(t, func(t *rapid.T) {
 		p := &writer{t: t, core: newAgent(self), dict: map[string]string{}, paused: map[string]bool{}}
-		p.step(learned{s, []store.Order{{Order: &model.Order{Unit: pair, Epoch: 1, Active: &model.Activation{Member: self, Epoch: 1}}, Term: 1}}})
-		latest := map[model.Instance]model.Report{}
+		p.step(learned{s, []store.Order{{Order: &record.Order{Unit: pair, Epoch: 1, Active: &record.Activation{Member: self, Epoch: 1}}, Term: 1}}})
+		latest := map[model.Instance]record.Report{}
 		full := func(key string) error { return &gdict.LimitError{What: fullDictionary, Key: key} }
 		t.Repeat(map[string]func(*rapid.T){
 			"report": func(t *rapid.T) {
-				r := model.Report{
+				r := record.Report{
 					Instance: rapid.SampledFrom([]model.Instance{pairSwitch, pairMeter}).Draw(t, "instance"), Epoch: 1, Role: app.Active,
-					Phase: rapid.SampledFrom([]model.Phase{model.Idle, model.Running, model.Failed}).Draw(t, "phase"),
+					Phase: rapid.SampledFrom([]record.Phase{record.Idle, record.Running, record.Failed}).Draw(t, "phase"),
 				}
 				latest[r.Instance] = r
 				p.step(reported{report: r})
@@ -63,7 +64,7 @@ func TestReportsBecomeTheLatest(t *testing.T) {
 		}
 		for instance, r := range latest {
 			r.Member, r.Start = self, "normal"
-			if r.Phase == model.Failed {
+			if r.Phase == record.Failed {
 				r.Definition = s.Units.All[0].Definition
 			}
 			record := store.ReportRecord(&r)
@@ -133,7 +134,7 @@ func TestActivationsKeepTheTermTheyWereLearnedUnder(t *testing.T) {
 		step(core, learned{specification: s})
 		term, epoch := lease.Term(1), uint64(1)
 		terms, spent := map[uint64]lease.Term{}, uint64(0)
-		active := &model.Activation{Member: self, Epoch: 1}
+		active := &record.Activation{Member: self, Epoch: 1}
 		take := func(ev event) {
 			_, effects := step(core, ev)
 			for _, e := range effects {
@@ -152,7 +153,7 @@ func TestActivationsKeepTheTermTheyWereLearnedUnder(t *testing.T) {
 			counted(t, core)
 		}
 		order := func() {
-			o := model.Order{Unit: pair, Epoch: epoch, Active: active, Quiesce: active.Member == self && rapid.Bool().Draw(t, "quiesce")}
+			o := record.Order{Unit: pair, Epoch: epoch, Active: active, Quiesce: active.Member == self && rapid.Bool().Draw(t, "quiesce")}
 			take(learned{orders: []store.Order{{Order: &o, Term: term}}})
 		}
 		order()
@@ -161,7 +162,7 @@ func TestActivationsKeepTheTermTheyWereLearnedUnder(t *testing.T) {
 			"lapse":  func(*rapid.T) { take(lapsed{term}); term++ },
 			"activate": func(t *rapid.T) {
 				epoch++
-				active = &model.Activation{Member: rapid.SampledFrom([]model.Member{self, other}).Draw(t, "member"), Epoch: epoch}
+				active = &record.Activation{Member: rapid.SampledFrom([]model.Member{self, other}).Draw(t, "member"), Epoch: epoch}
 				order()
 			},
 			"crash": func(t *rapid.T) {
@@ -174,7 +175,7 @@ func TestActivationsKeepTheTermTheyWereLearnedUnder(t *testing.T) {
 			},
 			"quiet": func(t *rapid.T) {
 				if core.instance(pairSwitch).alive {
-					take(reported{report: model.Report{Instance: pairSwitch, Phase: rapid.SampledFrom([]model.Phase{model.Idle, model.Running}).Draw(t, "phase")}})
+					take(reported{report: record.Report{Instance: pairSwitch, Phase: rapid.SampledFrom([]record.Phase{record.Idle, record.Running}).Draw(t, "phase")}})
 				}
 			},
 		})

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -180,7 +181,7 @@ func (w *world) step(t *testing.T, ev event) string {
 
 // readable shows a report as people read it, and any other record as it is.
 func readable(r store.Record) string {
-	var report model.Report
+	var report record.Report
 	key, of := strings.CutPrefix(r.Key, "gendac/report/")
 	if !of || r.Value == "" || json.Unmarshal([]byte(r.Value), &report) != nil {
 		return r.String()
@@ -223,7 +224,7 @@ func started(t testing.TB, groups string) *agent {
 
 func scriptOrder(t *testing.T, d *datadriven.TestData) store.Order {
 	t.Helper()
-	o := store.Order{Order: &model.Order{}}
+	o := store.Order{Order: &record.Order{}}
 	if err := o.Unit.UnmarshalText([]byte(d.CmdArgs[0].Key)); err != nil {
 		d.Fatalf(t, "%v", err)
 	}
@@ -271,10 +272,10 @@ func scriptOrder(t *testing.T, d *datadriven.TestData) store.Order {
 }
 
 // scriptActivation reads "a1/1@3": the member and the epoch.
-func scriptActivation(t *testing.T, text string) *model.Activation {
+func scriptActivation(t *testing.T, text string) *record.Activation {
 	t.Helper()
 	member, epoch, _ := strings.Cut(text, "@")
-	return &model.Activation{Member: scriptMember(t, member), Epoch: scriptNumber(t, epoch)}
+	return &record.Activation{Member: scriptMember(t, member), Epoch: scriptNumber(t, epoch)}
 }
 
 func scriptNumber(t *testing.T, text string) uint64 {
@@ -325,9 +326,9 @@ func scriptReported(t *testing.T, words []string) reported {
 }
 
 // scriptReport reads "pair/switch running active 1 err=no-disk handover=x".
-func scriptReport(t *testing.T, words []string) model.Report {
+func scriptReport(t *testing.T, words []string) record.Report {
 	t.Helper()
-	r := model.Report{Instance: scriptInstance(t, words[0])}
+	r := record.Report{Instance: scriptInstance(t, words[0])}
 	for _, word := range words[1:] {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "active":

@@ -6,17 +6,17 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 func TestAnActiveIsBoundToAMemberUntilItsRemovalIsStored(t *testing.T) {
 	var c claims
-	lists := []*model.Probe{{HasSync: true}, {HasSync: true, Sync: []string{"b1"}}, {HasSync: true}}
+	lists := []*record.Probe{{HasSync: true}, {HasSync: true, Sync: []string{"b1"}}, {HasSync: true}}
 	for _, p := range lists {
 		c.claim(p)
 	}
 	for i, want := range [][]string{{"b1"}, {"b1"}, nil} { // the leader stores them one after the other
-		stored := model.Mark{HasSync: true, Sync: lists[i].Sync, SyncNumber: lists[i].SyncNumber}
+		stored := record.Mark{HasSync: true, Sync: lists[i].Sync, SyncNumber: lists[i].SyncNumber}
 		if got := c.binding(stored); !slices.Equal(got, want) {
 			t.Errorf("with list %d stored it is bound to %v, want %v", i, got, want)
 		}
@@ -25,9 +25,9 @@ func TestAnActiveIsBoundToAMemberUntilItsRemovalIsStored(t *testing.T) {
 
 func TestAnActiveReportsALostStandbyOnlyAfterARenewal(t *testing.T) {
 	b1, c1, both := []string{"b1"}, []string{"c1"}, []string{"b1", "c1"}
-	stored := model.Mark{HasSync: true, Sync: b1, SyncNumber: 1}
+	stored := record.Mark{HasSync: true, Sync: b1, SyncNumber: 1}
 	for name, c := range map[string]struct {
-		stored         model.Mark
+		stored         record.Mark
 		finds, want    []string
 		isAsynchronous bool
 		renewed        time.Duration // from when the lease counts, after the first finding
@@ -37,8 +37,8 @@ func TestAnActiveReportsALostStandbyOnlyAfterARenewal(t *testing.T) {
 		"a renewal":                  {stored: stored, renewed: time.Millisecond, wantSynced: 9},
 		"another standby":            {stored: stored, finds: c1, want: b1, wantSynced: 5},
 		"a further standby":          {stored: stored, finds: both, want: both, wantSynced: 9},
-		"a new activation":           {stored: model.Mark{HasSync: true}, wantSynced: 9},
-		"another list is stored":     {stored: model.Mark{HasSync: true, Sync: c1, SyncNumber: 7}, wantSynced: 9},
+		"a new activation":           {stored: record.Mark{HasSync: true}, wantSynced: 9},
+		"another list is stored":     {stored: record.Mark{HasSync: true, Sync: c1, SyncNumber: 7}, wantSynced: 9},
 		"the service waits for none": {stored: stored, isAsynchronous: true, wantSynced: 9},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAnActiveReportsALostStandbyOnlyAfterARenewal(t *testing.T) {
 			leaseEnd := at.Add(p.agent.spec.Spec.Timing.Lease.Std())
 			result := app.Probe{Role: app.FoundActive, HasPosition: true, Position: 9, HasSync: true, Sync: b1, Synced: 5}
 			p.answer(probed{result: result, at: at.Add(-time.Second)})
-			p.tell(model.Service{Marks: map[string]model.Mark{"db": c.stored}})
+			p.tell(record.Service{Marks: map[string]record.Mark{"db": c.stored}})
 			result.HasSync, result.Sync, result.Synced = !c.isAsynchronous, c.finds, 9
 			p.answer(probed{result: result, at: at, leaseEnd: leaseEnd})
 			if got := p.watch.found.Sync; c.renewed == 0 && !slices.Equal(got, c.want) {

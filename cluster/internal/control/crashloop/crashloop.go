@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -44,7 +45,7 @@ type Counts map[string]Series
 
 // A Change is the step from one published membership to the next.
 type Change struct {
-	Before, After []model.MemberStatus
+	Before, After []record.MemberStatus
 	Leaving       map[model.Member]bool // the processes that have announced a graceful stop
 	Joined        map[model.Member]End  // the processes that have described themselves, with the ends of their predecessors
 	Leader        model.Member
@@ -99,7 +100,7 @@ func (c Counts) unexpired(now time.Time) Counts {
 	return kept
 }
 
-func latestIncarnations(members []model.MemberStatus) map[string]uint64 {
+func latestIncarnations(members []record.MemberStatus) map[string]uint64 {
 	latest := make(map[string]uint64, len(members))
 	for _, m := range members {
 		if m.Member.Incarnation > latest[m.Member.Name] {

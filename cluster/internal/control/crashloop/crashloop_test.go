@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -21,7 +22,7 @@ func countsAfter(t *testing.T, history string) (counts Counts) {
 				change.Now = change.Now.Add(passes)
 				continue
 			}
-			m := model.MemberStatus{Member: model.Member{Name: word[:1], Incarnation: uint64(word[1])}, State: model.Up}
+			m := record.MemberStatus{Member: model.Member{Name: word[:1], Incarnation: uint64(word[1])}, State: model.Up}
 			change.Leader, change.Joined[m.Member] = m.Member, Unknown
 			switch _, state, _ := strings.Cut(word, ":"); state {
 			case "":

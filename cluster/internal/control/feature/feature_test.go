@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -69,7 +70,7 @@ func TestNewFieldsAreFoundAtAnyDepth(t *testing.T) {
 
 // Older members reject a whole record for one value that they do not know, and values are not features.
 func TestStoredEnumerationsAreClosed(t *testing.T) {
-	for _, next := range []encoding.TextMarshaler{model.Completed + 1, model.Left + 1, model.Withdrawn + 1, app.Kind(4), app.Role(2)} {
+	for _, next := range []encoding.TextMarshaler{record.Completed + 1, model.Left + 1, model.Withdrawn + 1, app.Kind(4), app.Role(2)} {
 		if name, err := next.MarshalText(); err == nil {
 			t.Errorf("%T has the new value %s: add a field instead", next, name)
 		}
@@ -91,8 +92,8 @@ func TestStoredEnumerationsAreClosed(t *testing.T) {
 	}
 }
 
-func record(name string, incarnation uint64, features ...string) store.MemberRecord {
-	return store.MemberRecord{Member: model.Member{Name: name, Incarnation: incarnation}, Digest: "d", Program: &model.Program{Features: features}}
+func announcement(name string, incarnation uint64, features ...string) store.MemberRecord {
+	return store.MemberRecord{Member: model.Member{Name: name, Incarnation: incarnation}, Digest: "d", Program: &record.Program{Features: features}}
 }
 
 func TestGapsFollowAMemberThroughItsRestarts(t *testing.T) {
@@ -105,16 +106,16 @@ func TestGapsFollowAMemberThroughItsRestarts(t *testing.T) {
 	}{
 		{"never seen", 0, nil, "[]"},
 		{"joining", 1, nil, "[a has not announced x]"},
-		{"old", 1, []store.MemberRecord{record("a", 1)}, "[a does not know x]"},
+		{"old", 1, []store.MemberRecord{announcement("a", 1)}, "[a does not know x]"},
 		{"old and forgotten", 0, nil, "[a does not know x]"},
-		{"upgraded", 1, []store.MemberRecord{record("a", 1), record("a", 2, "x", "y")}, "[]"},
+		{"upgraded", 1, []store.MemberRecord{announcement("a", 1), announcement("a", 2, "x", "y")}, "[]"},
 		{"stopped", 2, nil, "[]"},
-		{"downgraded", 3, []store.MemberRecord{record("a", 2, "x"), record("a", 3)}, "[a does not know x]"},
-		{"stopped beside a stale record", 3, []store.MemberRecord{record("a", 2, "x")}, "[a does not know x]"},
+		{"downgraded", 3, []store.MemberRecord{announcement("a", 2, "x"), announcement("a", 3)}, "[a does not know x]"},
+		{"stopped beside a stale record", 3, []store.MemberRecord{announcement("a", 2, "x")}, "[a does not know x]"},
 	} {
-		v.Membership.Members = []model.MemberStatus{{Member: model.Member{Name: "a", Incarnation: step.listed}}}
+		v.Membership.Members = []record.MemberStatus{{Member: model.Member{Name: "a", Incarnation: step.listed}}}
 		v.Members = map[model.Member]store.MemberRecord{}
-		for _, r := range append(step.said, record("removed", 1)) {
+		for _, r := range append(step.said, announcement("removed", 1)) {
 			v.Members[r.Member] = r
 		}
 		if got := fmt.Sprint(Gaps(s, &v, []string{"x"})); got != step.want {
@@ -133,8 +134,8 @@ func TestRequireWaitsForAnAnnouncement(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := record("a", 1, "x")
-		listed := store.Membership{Members: []model.MemberStatus{{Member: a.Member, State: model.Up}}}
+		a := announcement("a", 1, "x")
+		listed := store.Membership{Members: []record.MemberStatus{{Member: a.Member, State: model.Up}}}
 		store.Write(t.Context(), dict, append(s.Next(nil, "", "", time.Now()), store.MembershipRecord(listed, 0)))
 		if err := Require(t.Context(), cache, "x"); !errors.Is(err, ErrUnsupported) {
 			t.Errorf("without an announcement: %v", err)

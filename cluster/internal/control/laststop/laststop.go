@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -48,14 +49,14 @@ type Facts struct {
 	Member    model.Member // the process whose guard makes the claim
 	InContact bool         // the leader counts Member as up
 	Holds     bool         // a failed stop of the application holds its unit
-	Order     model.Order
-	Report    model.Report // the stored one of Member; zero: none
+	Order     record.Order
+	Report    record.Report // the stored one of Member; zero: none
 }
 
 // A Verdict is the answer to a claim, and the report that has to be stored before the answer is given.
 type Verdict struct {
 	Answer Answer
-	Report *model.Report // nil: the stored one stays
+	Report *record.Report // nil: the stored one stays
 }
 
 // byGuard begins the error of a report that a guard has stored.
@@ -85,7 +86,7 @@ func Judge(c Claim, f Facts) Verdict {
 	}
 	report.Member, report.Instance = f.Member, c.Instance
 	report.Epoch = max(c.Epoch, report.Epoch)
-	report.Phase, report.Role = model.Stopping, app.Active
+	report.Phase, report.Role = record.Stopping, app.Active
 	report.StopFailed, report.Err = true, byGuard+c.Failure
 	return Verdict{Answer: next(f), Report: &report}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/gdict"
@@ -50,7 +51,7 @@ func (cfg Config) Props() *actor.Props {
 		cfg.Started(ctx.Self())
 		state := newLeader(cfg.Own)
 		state.rechecks = cfg.Recheck
-		state.places, h.state = placement.Bounded(cfg.Placement), state
+		state.places, h.state = ranking.Bounded(cfg.Placement), state
 		return process.Machine[*leader, event, effect]{
 			State: state, Step: observed(cfg.Observe), Lift: h.lift, Perform: h.perform, Terminate: h.terminate,
 			Status: func() any {

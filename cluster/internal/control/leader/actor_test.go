@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -30,7 +31,7 @@ func TestOrdersAreCarriedOut(t *testing.T) {
 				t.Errorf("%s has the order %v", name, order)
 			}
 			instances := m.reports()
-			if len(instances) != 2 || instances[0].Member.Name != "a1" || instances[0].Start != "normal" || instances[1].Phase != model.Running {
+			if len(instances) != 2 || instances[0].Member.Name != "a1" || instances[0].Start != "normal" || instances[1].Phase != record.Running {
 				t.Errorf("%s has the instances %v", name, instances)
 			}
 			if membership := m.records.View().Membership; len(membership.Members) != 3 || membership.Members[2].State != model.Up || len(membership.Alarms) != 0 {
@@ -233,7 +234,7 @@ func TestAMemberThatIsCutOffKnowsWhatRunsOnIt(t *testing.T) {
 		c.cut("a1", true)
 		c.pass(5 * time.Second)
 		shows(`idle e1 err="lease lost"`)
-		if told := m.reports(); told[0].Phase != model.Running {
+		if told := m.reports(); told[0].Phase != record.Running {
 			t.Errorf("the dictionary has heard of it: %v", told[0])
 		}
 		c.cut("a1", false)
@@ -272,7 +273,7 @@ func TestAStopTellsThatEverythingHasStopped(t *testing.T) {
 		}
 		synctest.Wait()
 		for _, i := range m.reports() {
-			if i.Member.Name == "a1" && i.Phase != model.Idle {
+			if i.Member.Name == "a1" && i.Phase != record.Idle {
 				t.Errorf("the last report of a1 is %v", i)
 			}
 		}

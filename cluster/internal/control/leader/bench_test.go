@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -42,7 +43,7 @@ func BenchmarkReport(b *testing.B) {
 	s := parseSpec(b, "- {name: a, copies: 10000, members: [a1, b1, c1], pair: {active: [quick]}}")
 	w := newBench(newLeader(specified(b, s)))
 	w.settle()
-	r := model.Report{Member: model.Member{Name: "b1", Incarnation: 1}, Phase: model.Running, Role: app.Standby}
+	r := record.Report{Member: model.Member{Name: "b1", Incarnation: 1}, Phase: record.Running, Role: app.Standby}
 	r.Instance = model.Instance{Unit: s.Units().All[0].Name, App: "quick"}
 	for i := 0; b.Loop(); i++ {
 		said := r
@@ -90,10 +91,10 @@ func (w *bench) finish() {
 	}
 }
 
-func (w *bench) obey(o *model.Order) {
+func (w *bench) obey(o *record.Order) {
 	say := func(member model.Member, role app.Role) {
 		for _, name := range o.Active.Apps {
-			r := model.Report{Member: member, Instance: model.Instance{Unit: o.Unit, App: name}, Phase: model.Running, Role: role, Epoch: o.Epoch}
+			r := record.Report{Member: member, Instance: model.Instance{Unit: o.Unit, App: name}, Phase: record.Running, Role: role, Epoch: o.Epoch}
 			w.changes.Reports = append(w.changes.Reports, &r)
 		}
 	}

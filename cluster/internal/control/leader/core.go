@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
@@ -132,7 +133,7 @@ func (l *leader) learn(changes *store.Changes) {
 		}
 	}
 	for _, r := range changes.Reports {
-		if r.Phase != model.Unreported {
+		if r.Phase != record.Unreported {
 			l.heard[r.Member] = true
 		}
 		l.plan.Report(*r)
@@ -246,11 +247,11 @@ func (l *leader) reconsider() {
 }
 
 // known is what the dictionary has for a unit.
-func (l *leader) known(unit model.Unit) model.Order {
+func (l *leader) known(unit model.Unit) record.Order {
 	if o := l.orders[unit]; o.Order != nil {
 		return *o.Order
 	}
-	return model.Order{Unit: unit}
+	return record.Order{Unit: unit}
 }
 
 // decide plans what the facts and the time have touched, and goes on writing.

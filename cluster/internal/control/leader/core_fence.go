@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -101,7 +102,7 @@ func (l *leader) fenceAlarms() (alarms []model.Alarm) {
 			if run.needed {
 				then = "and is retried"
 			}
-			alarms = append(alarms, model.Alarm{Name: FenceFailed, Why: fmt.Sprintf("the fence command of %s has not succeeded against %s, %s: %s", f.Group, f.Member.Name, then, model.OneLine(run.why))})
+			alarms = append(alarms, model.Alarm{Name: FenceFailed, Why: fmt.Sprintf("the fence command of %s has not succeeded against %s, %s: %s", f.Group, f.Member.Name, then, record.OneLine(run.why))})
 		}
 	}
 	return alarms

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -35,7 +36,7 @@ func (l *leader) remember(moved []model.Moved, now time.Time) {
 		of := cause{o.From, o.Kind}
 		e := l.episodes[of]
 		if e == nil {
-			e = &episode{Event: model.Event{At: now.Round(0).UTC(), Term: l.term, From: o.From, Kind: o.Kind, Cause: model.OneLine(o.Cause)}}
+			e = &episode{Event: model.Event{At: now.Round(0).UTC(), Term: l.term, From: o.From, Kind: o.Kind, Cause: record.OneLine(o.Cause)}}
 			l.episodes[of] = e
 		}
 		if e.lasted, e.latest = append(e.lasted, o.Lasted), now; len(e.Units) < maxUnits {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -50,7 +51,7 @@ func (l *leader) keepHouse(b *batch, now time.Time) {
 func (l *leader) membership(now time.Time) store.Membership {
 	m := store.Membership{Alarms: l.published.Alarms, More: l.published.More}
 	for _, member := range l.facts.Members {
-		m.Members = append(m.Members, model.MemberStatus{Member: member.Member, State: member.State})
+		m.Members = append(m.Members, record.MemberStatus{Member: member.Member, State: member.State})
 	}
 	m.Features = l.features(m.Members)
 	joined := make(map[model.Member]crashloop.End, len(l.said))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -65,7 +66,7 @@ func (l *leader) requeue(now time.Time) {
 }
 
 // fitting is the order with handovers that fit into one record together, and what was left out of it: the largest.
-func fitting(o model.Order) (model.Order, []model.Step) {
+func fitting(o record.Order) (record.Order, []model.Step) {
 	if o.Active == nil {
 		return o, nil
 	}

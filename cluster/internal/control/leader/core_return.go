@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -32,7 +33,7 @@ func (c *comeback) wait(s *store.Specification, up int, now time.Time) time.Dura
 // hasRun tells a running cluster from one that has restarted. It reports whether the last published membership shows as up both a present
 // process and the process of an active unit. After a restart of all members, no membership shows both. With few units the present process is enough,
 // because all their actives may have been on one member that is lost.
-func hasRun(published []model.MemberStatus, present map[model.Member]bool, orders map[model.Unit]store.Order) bool {
+func hasRun(published []record.MemberStatus, present map[model.Member]bool, orders map[model.Unit]store.Order) bool {
 	wasUp, isRecent := map[model.Member]bool{}, false
 	for _, m := range published {
 		if m.State == model.Up {

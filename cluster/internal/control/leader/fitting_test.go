@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	_ "github.com/gendac/gendac/bench/seeded"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -17,7 +18,7 @@ import (
 func TestHandoversOfAGroupFitIntoItsOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		sizes := rapid.MapOfN(rapid.StringMatching("[a-z]{1,8}"), rapid.IntRange(0, app.MaxHandover), 0, 30).Draw(t, "sizes")
-		planned := model.Order{Unit: model.Unit{Group: "g"}, Epoch: 2, Active: &model.Activation{Epoch: 2, Handover: map[string][]byte{}}}
+		planned := record.Order{Unit: model.Unit{Group: "g"}, Epoch: 2, Active: &record.Activation{Epoch: 2, Handover: map[string][]byte{}}}
 		all := 0
 		for name, size := range sizes {
 			planned.Active.Handover[name] = make([]byte, size)

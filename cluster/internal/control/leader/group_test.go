@@ -21,6 +21,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -271,16 +272,16 @@ func (m *testMember) switchover(unit string) {
 }
 
 // order and reports are what a member knows, the reports by instance and member.
-func (m *testMember) order(unit string) model.Order {
+func (m *testMember) order(unit string) record.Order {
 	o, there := m.records.Order(scriptUnit(m.cluster.t, unit))
 	if !there {
-		return model.Order{}
+		return record.Order{}
 	}
 	return *o.Order
 }
 
-func (m *testMember) reports() []*model.Report {
-	return slices.SortedFunc(slices.Values(m.records.View().Reports), func(a, b *model.Report) int {
+func (m *testMember) reports() []*record.Report {
+	return slices.SortedFunc(slices.Values(m.records.View().Reports), func(a, b *record.Report) int {
 		return cmp.Or(a.Instance.Compare(b.Instance), a.Member.Compare(b.Member))
 	})
 }

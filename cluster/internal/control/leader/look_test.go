@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -24,9 +25,9 @@ func TestAClockThatIsSetForwardMakesNothingSafe(t *testing.T) {
 	view := genleader.View{Phase: genleader.Leading, Term: 1, ForeignSafeAt: now.Add(time.Second), Members: []genleader.MemberStatus{
 		{Member: a1, State: genleader.Suspect, SafeAt: now.Add(time.Second)}, {Member: b1, State: genleader.Up},
 	}}
-	order := model.Order{Unit: scriptUnit(t, "solo"), Epoch: 1, Active: &model.Activation{Member: model.Member(a1), Epoch: 1, Apps: []string{"switch"}}}
+	order := record.Order{Unit: scriptUnit(t, "solo"), Epoch: 1, Active: &record.Activation{Member: model.Member(a1), Epoch: 1, Apps: []string{"switch"}}}
 	changes := store.Changes{Orders: []store.Order{{Order: &order, Rev: 1}}}
-	said := &model.Report{Member: model.Member(b1), Instance: model.Instance{Unit: order.Unit, App: "switch"}, Phase: model.Idle}
+	said := &record.Report{Member: model.Member(b1), Instance: model.Instance{Unit: order.Unit, App: "switch"}, Phase: record.Idle}
 	for _, look := range []struct {
 		at   time.Time
 		safe bool
@@ -37,7 +38,7 @@ func TestAClockThatIsSetForwardMakesNothingSafe(t *testing.T) {
 	} {
 		told := *said
 		told.Err = look.at.String() // the unit is looked at again
-		changes.Reports = []*model.Report{&told}
+		changes.Reports = []*record.Report{&told}
 		ev := lookAt(look.at, view, changes)
 		changes = store.Changes{}
 		step(l, ev)
@@ -78,7 +79,7 @@ func TestAnOutageDoesNotWaitBehindAMassStart(t *testing.T) {
 	}}
 	view.Members[0].State, view.Members[1].State = genleader.Up, genleader.Up
 	old := scriptUnit(t, "old")
-	order := model.Order{Unit: old, Epoch: 1, Active: &model.Activation{Member: model.Member{Name: "a1", Incarnation: 1}, Epoch: 1, Apps: []string{"quick"}}}
+	order := record.Order{Unit: old, Epoch: 1, Active: &record.Activation{Member: model.Member{Name: "a1", Incarnation: 1}, Epoch: 1, Apps: []string{"quick"}}}
 	step(l, lookAt(now, view, store.Changes{Orders: []store.Order{{Order: &order, Rev: 1}}}))
 	if l.flying == nil || l.flying.has(old) || len(l.queue.of) < 1000 {
 		t.Fatalf("the mass start is not under way: %d orders wait", len(l.queue.of))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -20,10 +21,10 @@ type Turn struct {
 	Began, Ended time.Time
 	Term         uint64
 	Members      []planner.MemberFacts
-	Stored       []store.Order          // that the dictionary has got since the turn before
-	Reports      []*model.Report        // likewise
-	Planned      []planner.Change       // they wait to be written
-	Writing      iter.Seq[*model.Order] // the orders of the write that begins now; nil if none does
+	Stored       []store.Order           // that the dictionary has got since the turn before
+	Reports      []*record.Report        // likewise
+	Planned      []planner.Change        // they wait to be written
+	Writing      iter.Seq[*record.Order] // the orders of the write that begins now; nil if none does
 	Moved        []model.Moved
 }
 
@@ -52,7 +53,7 @@ func observed(observe func(Turn)) func(*leader, event) (*leader, []effect) {
 	}
 }
 
-func (b *batch) orders(yield func(*model.Order) bool) {
+func (b *batch) orders(yield func(*record.Order) bool) {
 	for _, c := range b.changes {
 		if !yield(&c.Order) {
 			return

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -124,7 +125,7 @@ func TestEveryFormerProcessIsForgotten(t *testing.T) {
 	w.finish()
 	for _, name := range []string{"former1", "former2"} { // their reports have come after their member records were erased
 		instance := model.Instance{Unit: model.Unit{Group: "removed"}, App: "quick"}
-		w.changes.Reports = append(w.changes.Reports, &model.Report{Member: model.Member{Name: name, Incarnation: 1}, Instance: instance, Phase: model.Idle})
+		w.changes.Reports = append(w.changes.Reports, &record.Report{Member: model.Member{Name: name, Incarnation: 1}, Instance: instance, Phase: record.Idle})
 	}
 	w.core.house = true
 	w.look(nil)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -26,7 +27,7 @@ func successor(t *testing.T, self genleader.Member, wereUp ...model.Member) *ben
 	w.changes.Orders = slices.Collect(maps.Values(before.core.orders))
 	w.changes.Membership = &store.Published{Rev: 1}
 	for _, m := range wereUp {
-		w.changes.Membership.Members = append(w.changes.Membership.Members, model.MemberStatus{Member: m, State: model.Up})
+		w.changes.Membership.Members = append(w.changes.Membership.Members, record.MemberStatus{Member: m, State: model.Up})
 	}
 	return w
 }
@@ -115,8 +116,8 @@ func TestTheWaitForAReturnCountsFromTheFirstLease(t *testing.T) {
 }
 
 func TestAFailoverOfAllOfAFewUnitsIsNoReturn(t *testing.T) {
-	published := []model.MemberStatus{{Member: model.Member(newM1), State: model.Up}, {Member: formerM4, State: model.Dead}}
-	lost := store.Order{Order: &model.Order{Active: &model.Activation{Member: formerM4}}}
+	published := []record.MemberStatus{{Member: model.Member(newM1), State: model.Up}, {Member: formerM4, State: model.Dead}}
+	lost := store.Order{Order: &record.Order{Active: &record.Activation{Member: formerM4}}}
 	orders := map[model.Unit]store.Order{{Group: "db"}: lost}
 	if !hasRun(published, map[model.Member]bool{model.Member(newM1): true}, orders) {
 		t.Error("a new leader waits, although its process was up before")

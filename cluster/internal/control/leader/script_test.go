@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -96,7 +97,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		var m store.Membership
 		for line := range strings.Lines(d.Input) {
 			words := strings.Fields(line)
-			s := model.MemberStatus{Member: scriptMember(t, words[0])}
+			s := record.MemberStatus{Member: scriptMember(t, words[0])}
 			if err := s.State.UnmarshalText([]byte(words[1])); err != nil {
 				d.Fatalf(t, "%v", err)
 			}
@@ -307,9 +308,9 @@ func scriptUnit(t *testing.T, text string) (u model.Unit) {
 }
 
 // scriptReport reads "pair/switch running active 1 err=no-disk handover=x".
-func scriptReport(t *testing.T, words []string) model.Report {
+func scriptReport(t *testing.T, words []string) record.Report {
 	t.Helper()
-	var r model.Report
+	var r record.Report
 	if err := r.Instance.UnmarshalText([]byte(words[0])); err != nil {
 		t.Fatal(err)
 	}

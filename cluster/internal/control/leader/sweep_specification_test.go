@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -76,7 +77,7 @@ func (c *cluster) sweepSpecification(groups, lost string, after time.Duration) {
 			c.t.Errorf("there is still an order for %v: %+v", unit, o)
 		}
 	}
-	if i := slices.IndexFunc(records.Reports, func(r *model.Report) bool { return r.Phase != model.Unreported && !has(r.Instance.Unit) }); i >= 0 {
+	if i := slices.IndexFunc(records.Reports, func(r *record.Report) bool { return r.Phase != record.Unreported && !has(r.Instance.Unit) }); i >= 0 {
 		c.t.Errorf("there is still a report: %+v", records.Reports[i])
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -61,27 +61,27 @@ func Within(since time.Time, wait spec.Duration, now time.Time) (until time.Time
 }
 
 // Absences are the lost members for which standby places are kept, for replace_after. Their methods reuse the slice.
-type Absences []model.Absence
+type Absences []record.Absence
 
 // Has reports whether a place is kept for a member.
 func (as Absences) Has(member string) bool {
-	return slices.ContainsFunc(as, func(a model.Absence) bool { return a.Member == member })
+	return slices.ContainsFunc(as, func(a record.Absence) bool { return a.Member == member })
 }
 
 func (as Absences) without(member string) Absences {
-	return slices.DeleteFunc(as, func(a model.Absence) bool { return a.Member == member })
+	return slices.DeleteFunc(as, func(a record.Absence) bool { return a.Member == member })
 }
 
 // With adds the loss of a member.
 func (as Absences) With(member string, since time.Time) Absences {
-	return append(as.without(member), model.Absence{Member: member, Since: since})
+	return append(as.without(member), record.Absence{Member: member, Since: since})
 }
 
 // Filled returns the absences after a member has got a place. Only vacant places are kept: the member that has been away for longest
 // loses its place first.
 func (as Absences) Filled(member string, vacancies int) Absences {
 	as = as.without(member)
-	slices.SortStableFunc(as, func(a, b model.Absence) int { return a.Since.Compare(b.Since) })
+	slices.SortStableFunc(as, func(a, b record.Absence) int { return a.Since.Compare(b.Since) })
 	return slices.Delete(as, 0, max(0, len(as)-vacancies))
 }
 

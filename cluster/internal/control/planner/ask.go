@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/placement"
 )
 
@@ -15,9 +16,9 @@ func (t *turn) askFunction(request placement.Request) (names []string, usable bo
 		t.strayed = fmt.Errorf("this leader's program has no placement function %s", t.rules.Placement)
 		return nil, false
 	}
-	names, err := placement.Ask(f, request)
+	names, err := ranking.Ask(f, request)
 	if err != nil {
-		t.strayed = fmt.Errorf("the placement function %s has failed: %s", t.rules.Placement, model.OneLine(err.Error()))
+		t.strayed = fmt.Errorf("the placement function %s has failed: %s", t.rules.Placement, record.OneLine(err.Error()))
 	}
 	return names, err == nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -37,7 +38,7 @@ groups: [{name: g, run: [web], min_healthy: 0s, ` + group + `}]`
 
 // newFarm starts the group on m0, m1 and m2.
 func newFarm(t *testing.T, group string) *farm {
-	f := &farm{t: t, world: &world{spec: mustParse(farmSpec(group)), now: start, orders: map[model.Unit]model.Order{}}}
+	f := &farm{t: t, world: &world{spec: mustParse(farmSpec(group)), now: start, orders: map[model.Unit]record.Order{}}}
 	f.set("m0/1", "m1/1", "m2/1")
 	f.pass(5 * time.Second)
 	f.pass(5 * time.Second)
@@ -91,9 +92,9 @@ func (f *farm) round(name string) bool {
 	copies := map[model.Unit]int{}
 	for i, r := range f.reports {
 		up := slices.ContainsFunc(f.members, func(m planner.MemberFacts) bool { return m.Member == r.Member && m.State == model.Up })
-		if r.Phase == model.Running && r.Member.Name == f.broken {
-			f.reports[i].Phase = model.Failed
-		} else if r.Phase == model.Running && up {
+		if r.Phase == record.Running && r.Member.Name == f.broken {
+			f.reports[i].Phase = record.Failed
+		} else if r.Phase == record.Running && up {
 			copies[r.Instance.Unit]++
 		}
 	}
@@ -109,7 +110,7 @@ func (f *farm) running(role app.Role) []int {
 	counts := make([]int, len(farmNames))
 	for _, m := range f.members {
 		for _, r := range f.reports {
-			if m.State == model.Up && r.Member == m.Member && r.Phase == model.Running && r.Role == role {
+			if m.State == model.Up && r.Member == m.Member && r.Phase == record.Running && r.Role == role {
 				counts[slices.Index(farmNames, r.Member.Name)]++
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -21,8 +22,8 @@ type fleet struct {
 	members []planner.MemberFacts
 	planner *planner.Planner
 	now     time.Time
-	orders  map[model.Unit]model.Order
-	reports []model.Report
+	orders  map[model.Unit]record.Order
+	reports []record.Report
 }
 
 func newFleet(b *testing.B, units, members int) *fleet {
@@ -45,7 +46,7 @@ func newFleet(b *testing.B, units, members int) *fleet {
 
 // boot begins anew with all members up.
 func (f *fleet) boot() {
-	f.planner, f.orders, f.reports = planner.New(f.spec, f.units), map[model.Unit]model.Order{}, nil
+	f.planner, f.orders, f.reports = planner.New(f.spec, f.units), map[model.Unit]record.Order{}, nil
 	f.planner.Members(planner.Facts{Members: f.members})
 }
 
@@ -60,10 +61,10 @@ func (f *fleet) obey(plan planner.Plan) {
 			f.orders[c.Order.Unit] = c.Order
 			instance := model.Instance{Unit: c.Order.Unit, App: "x"}
 			if a := c.Order.Active; a != nil {
-				f.report(model.Report{Member: a.Member, Instance: instance, Phase: model.Running, Role: app.Active, Epoch: a.Epoch})
+				f.report(record.Report{Member: a.Member, Instance: instance, Phase: record.Running, Role: app.Active, Epoch: a.Epoch})
 			}
 			for _, member := range c.Order.Standby {
-				f.report(model.Report{Member: member, Instance: instance, Phase: model.Running, Epoch: c.Order.Epoch})
+				f.report(record.Report{Member: member, Instance: instance, Phase: record.Running, Epoch: c.Order.Epoch})
 			}
 		}
 	}
@@ -79,7 +80,7 @@ func (f *fleet) actives(member model.Member) (n int) {
 	return n
 }
 
-func (f *fleet) report(r model.Report) {
+func (f *fleet) report(r record.Report) {
 	f.planner.Report(r)
 	f.reports = append(f.reports, r)
 }

@@ -2,7 +2,7 @@ package planner
 
 import (
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // After an apply, a unit may still hold an application or an address that the specification no longer gives it. Package vacancy keeps
@@ -34,7 +34,7 @@ func (p *Planner) surveyOrders() {
 }
 
 // claimed are the claims of a unit by one order.
-func (p *Planner) claimed(u *unit, o *model.Order) []vacancy.Resource {
+func (p *Planner) claimed(u *unit, o *record.Order) []vacancy.Resource {
 	var lingering []string
 	if u.removed && (progress{u, o, &p.census}).phase() == vacant && !o.Empty() {
 		lingering = p.stillRuns(u, o)
@@ -67,7 +67,7 @@ func (t *turn) updateClaims() wait {
 // leftBehind says whether a process has gone in maintenance while it held something that its unit has since lost. The member's next process
 // adopts only what the specification has, so neither its reports nor the end of a lease prove the end of the rest. A next
 // process with another directory adopts nothing.
-func (p progress) leftBehind(a *model.Activation) bool {
+func (p progress) leftBehind(a *record.Activation) bool {
 	if a == nil || p.unguarded() == "" || p.confirmed(a) {
 		return false
 	}

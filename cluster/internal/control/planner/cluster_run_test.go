@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/bench/long"
-	_ "github.com/gendac/gendac/bench/seeded"
-	"github.com/gendac/gendac/cluster/internal/control/planner"
-	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
-
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/bench/long"
+	_ "github.com/gendac/gendac/bench/seeded"
+	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // atMostOneActive is the first promise, seen from the members: of no group can two members act at this instant. A paused
@@ -32,7 +32,7 @@ func (m *cluster) atMostOneActive() error {
 				if !p.alive || i == nil || i.Role != app.Active || !p.holds(m.clock, i.term) {
 					continue
 				}
-				if i.Phase == model.Starting || i.Phase == model.Running || i.Phase == model.Quiescing || i.Phase == model.Stopping {
+				if i.Phase == record.Starting || i.Phase == record.Running || i.Phase == record.Quiescing || i.Phase == record.Stopping {
 					acting[p.member] = true
 				}
 			}
@@ -267,7 +267,7 @@ func (m *cluster) allRun(t *rapid.T) {
 			if i := m.latest(o.Active.Member.Name).instances[want.Instance]; i.runs != u.Definition {
 				t.Fatalf("%s runs by a former definition, %s instead of %s", want.Instance, i.runs, u.Definition)
 			}
-			if r, _ := m.last(o.Active.Member, want.Instance); r.Phase != model.Running || r.Role != app.Active || r.Epoch != o.Epoch {
+			if r, _ := m.last(o.Active.Member, want.Instance); r.Phase != record.Running || r.Role != app.Active || r.Epoch != o.Epoch {
 				t.Fatalf("%s is %+v under %+v", want.Instance, r, o)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -32,8 +33,8 @@ type directory struct {
 // A prober is the part of a process that concerns services.
 type prober struct {
 	directories map[model.Instance]*directory
-	orders      map[model.Unit]model.Order
-	told        map[model.Instance]*model.Probe
+	orders      map[model.Unit]record.Order
+	told        map[model.Instance]*record.Probe
 	crashed     map[model.Instance]uint64 // the epoch in which each has done so last
 	sync        []string                  // whom it names as synchronous
 	syncNumber  uint64
@@ -42,7 +43,7 @@ type prober struct {
 // equip has a new process probe the directories of its machine.
 func (m *cluster) equip(p *process) {
 	p.prober = prober{
-		directories: map[model.Instance]*directory{}, orders: map[model.Unit]model.Order{}, told: map[model.Instance]*model.Probe{},
+		directories: map[model.Instance]*directory{}, orders: map[model.Unit]record.Order{}, told: map[model.Instance]*record.Probe{},
 		crashed: map[model.Instance]uint64{}, syncNumber: 1,
 	}
 	if was := m.latest(p.member.Name); was != nil {
@@ -56,24 +57,24 @@ func (m *cluster) equip(p *process) {
 		if p.directories[name] == nil {
 			p.directories[name] = &directory{}
 		}
-		p.instances[name] = &instance{Report: model.Report{Member: p.member, Instance: name, Phase: model.Idle}}
+		p.instances[name] = &instance{Report: record.Report{Member: p.member, Instance: name, Phase: record.Idle}}
 		p.say(p.instances[name])
 	}
 }
 
 // withProbe completes a report.
-func (p *process) withProbe(r model.Report) model.Report {
+func (p *process) withProbe(r record.Report) record.Report {
 	if p.directories[r.Instance] != nil {
 		r.Probe = p.probe(r)
-		r.Crashed = r.Phase == model.Idle && r.Epoch != 0 && p.crashed[r.Instance] == r.Epoch
+		r.Crashed = r.Phase == record.Idle && r.Epoch != 0 && p.crashed[r.Instance] == r.Epoch
 		p.told[r.Instance] = r.Probe
 	}
 	return r
 }
 
-func (p *process) probe(r model.Report) *model.Probe {
-	d, found := p.directories[r.Instance], &model.Probe{Role: app.FoundStopped}
-	if r.Phase == model.Running {
+func (p *process) probe(r record.Report) *record.Probe {
+	d, found := p.directories[r.Instance], &record.Probe{Role: app.FoundStopped}
+	if r.Phase == record.Running {
 		found.Role = app.Found(r.Role.String())
 	}
 	if s := p.orders[r.Instance.Unit].Service; s != nil {
@@ -91,7 +92,7 @@ func (p *process) probe(r model.Report) *model.Probe {
 		found.Peak, found.FloorEpoch, found.FloorHistory, found.Floor = was.Peak, was.FloorEpoch, was.FloorHistory, was.Floor
 	}
 	if found.Role == app.FoundActive {
-		found.Peak = model.Peak{Epoch: r.Epoch, History: found.History, Position: found.Position}
+		found.Peak = record.Peak{Epoch: r.Epoch, History: found.History, Position: found.Position}
 		found.FloorEpoch, found.FloorHistory, found.Floor = r.Epoch, found.History, found.Position
 		if r.Instance.App == "synchronous" {
 			found.HasSync, found.Sync, found.SyncNumber = true, p.sync, p.syncNumber
@@ -110,7 +111,7 @@ func (p *process) services() (all []*instance) {
 // serve has the actives of a process begin their histories and reach their standbys, and reports the probes that have changed.
 func (m *cluster) serve(p *process) {
 	for _, i := range p.services() {
-		if d := p.directories[i.Instance]; i.Phase == model.Running && i.Role == app.Active {
+		if d := p.directories[i.Instance]; i.Phase == record.Running && i.Role == app.Active {
 			if len(d.log) == 0 {
 				d.database = fmt.Sprint(p.member)
 			}
@@ -129,7 +130,7 @@ func (m *cluster) replicate(p *process, active *instance) {
 	var inStep []string
 	for _, other := range m.processes {
 		i, s := other.instances[active.Instance], other.orders[active.Instance.Unit].Service
-		if other.alive && !other.cut && !p.cut && i.Phase == model.Running && i.Role == app.Standby && s != nil && s.Runs == active.Epoch {
+		if other.alive && !other.cut && !p.cut && i.Phase == record.Running && i.Role == app.Standby && s != nil && s.Runs == active.Epoch {
 			*other.directories[active.Instance] = *p.directories[active.Instance]
 			inStep = append(inStep, other.member.Name)
 		}
@@ -151,8 +152,8 @@ func (m *cluster) serviceActions() map[string]func(*rapid.T) {
 		}
 	}
 	crash := func(_ *rapid.T, p *process, i *instance, _ *directory) {
-		if i.Role == app.Active && (i.Phase == model.Running || i.Phase == model.Starting) {
-			i.Phase, i.Role, i.Err, i.spent = model.Idle, app.Standby, "crashed", i.Epoch
+		if i.Role == app.Active && (i.Phase == record.Running || i.Phase == record.Starting) {
+			i.Phase, i.Role, i.Err, i.spent = record.Idle, app.Standby, "crashed", i.Epoch
 			p.crashed[i.Instance] = i.Epoch
 		}
 		p.say(i)
@@ -160,7 +161,7 @@ func (m *cluster) serviceActions() map[string]func(*rapid.T) {
 	return map[string]func(*rapid.T){
 		"crash": on(crash),
 		"write": on(func(_ *rapid.T, _ *process, i *instance, d *directory) {
-			if i.Phase == model.Running && i.Role == app.Active {
+			if i.Phase == record.Running && i.Role == app.Active {
 				d.log = append(slices.Clone(d.log), i.Epoch)
 			}
 		}),
@@ -203,7 +204,7 @@ func (m *cluster) rescue(alarms []model.Alarm) {
 }
 
 // activatesOnlyData fails if a unit that has had data is given unforced to a member which has reported none, or another database.
-func (m *cluster) activatesOnlyData(t rapid.TB, before map[model.Unit]model.Order) {
+func (m *cluster) activatesOnlyData(t rapid.TB, before map[model.Unit]record.Order) {
 	for unit, o := range m.orders {
 		was := before[unit]
 		if o.Active == nil || o.Epoch == was.Epoch || was.Service == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -86,26 +87,26 @@ func mustParse(text string) *spec.Spec {
 
 // An instance is what a member runs of one application: the promises of its controller, and nothing else of it.
 type instance struct {
-	model.Report
+	record.Report
 	term    uint64 // the lease term it is active under
 	spent   uint64 // no activation under this or a lower epoch
 	runs    model.Definition
-	renewal model.Renewal // of the latest order
-	want    model.Report  // the latest goal, which outlasts a stop that is under way
+	renewal record.Renewal // of the latest order
+	want    record.Report  // the latest goal, which outlasts a stop that is under way
 }
 
 // A process is one incarnation of a member.
 type process struct {
 	prober
 	member        model.Member
-	program       *model.Program
+	program       *record.Program
 	alive, paused bool
 	cut           bool          // nothing gets through, either way
 	deaf          bool          // it ignores orders, and takes leases all the same
 	term          uint64        // of its lease
 	until         time.Duration // and its end
 	inbox         []any         // planner.Order or a grant, in the order sent
-	outbox        []model.Report
+	outbox        []record.Report
 	instances     map[model.Instance]*instance
 	units         *spec.Units // of the specification that it knows
 
@@ -133,7 +134,7 @@ type cluster struct {
 }
 
 func newCluster(s *spec.Spec) *cluster {
-	return &cluster{world: world{spec: s, now: start, orders: map[model.Unit]model.Order{}}, failing: true, next: laterVersions[s]}
+	return &cluster{world: world{spec: s, now: start, orders: map[model.Unit]record.Order{}}, failing: true, next: laterVersions[s]}
 }
 
 // latest returns the newest incarnation of a member, nil when there was none.
@@ -158,7 +159,7 @@ func (m *cluster) boot(name string) {
 			apps[application] = nil
 		}
 		delete(apps, slices.Min(slices.Collect(maps.Keys(apps))))
-		p.program = model.NewProgram(apps, false)
+		p.program = record.NewProgram(apps, false)
 	}
 	for _, order := range slices.SortedFunc(maps.Keys(m.orders), model.Unit.Compare) {
 		p.inbox = append(p.inbox, m.orders[order])
@@ -232,7 +233,7 @@ func (m *cluster) receive(p *process, n int) {
 			}
 		case *spec.Units:
 			p.follow(msg)
-		case model.Order:
+		case record.Order:
 			if !p.deaf {
 				m.apply(p, msg)
 			}
@@ -255,14 +256,14 @@ func (p *process) holds(now time.Duration, term uint64) bool {
 }
 
 // apply hands each instance of the order's group its goal.
-func (m *cluster) apply(p *process, o model.Order) {
+func (m *cluster) apply(p *process, o record.Order) {
 	p.orders[o.Unit] = o
 	all := m.units()
 	u := all[slices.IndexFunc(all, func(u spec.Unit) bool { return u.Name == o.Unit })]
 	for _, want := range obedient(u, o, p.member, []byte("h")) {
 		i := p.instances[want.Instance]
 		if i == nil {
-			i = &instance{Report: model.Report{Member: p.member, Instance: want.Instance, Phase: model.Idle}}
+			i = &instance{Report: record.Report{Member: p.member, Instance: want.Instance, Phase: record.Idle}}
 			p.instances[want.Instance] = i
 		}
 		want.Definition = cmp.Or(p.definition(u.Name), u.Definition)
@@ -273,39 +274,39 @@ func (m *cluster) apply(p *process, o model.Order) {
 	}
 }
 
-func (m *cluster) goal(p *process, i *instance, want model.Report) {
-	active := i.Role == app.Active && (i.Phase == model.Starting || i.Phase == model.Running)
-	if stays := active && want.Phase == model.Running && want.Role == app.Active && want.Epoch == i.Epoch; i.Role == app.Active && !stays {
+func (m *cluster) goal(p *process, i *instance, want record.Report) {
+	active := i.Role == app.Active && (i.Phase == record.Starting || i.Phase == record.Running)
+	if stays := active && want.Phase == record.Running && want.Role == app.Active && want.Epoch == i.Epoch; i.Role == app.Active && !stays {
 		i.spent = max(i.spent, i.Epoch)
 	}
-	if i.Phase == model.Completed && want.Epoch <= i.Epoch {
+	if i.Phase == record.Completed && want.Epoch <= i.Epoch {
 		return
-	} else if i.Phase == model.Completed {
-		i.Phase, i.Role = model.Idle, app.Standby
+	} else if i.Phase == record.Completed {
+		i.Phase, i.Role = record.Idle, app.Standby
 	}
 	switch {
-	case want.Phase == model.Running && want.Role == app.Active:
+	case want.Phase == record.Running && want.Role == app.Active:
 		switch {
 		case active && i.Epoch == want.Epoch, want.Epoch <= i.spent:
 		case !p.holds(m.clock, p.term):
 			i.spent = want.Epoch
-			*i = instance{Report: model.Report{Member: i.Member, Instance: i.Instance, Phase: model.Idle, Epoch: want.Epoch, Err: "lease lost"}, spent: i.spent}
+			*i = instance{Report: record.Report{Member: i.Member, Instance: i.Instance, Phase: record.Idle, Epoch: want.Epoch, Err: "lease lost"}, spent: i.spent}
 		default:
-			if i.Phase != model.Running || i.Role != app.Standby { // else it takes over as it is
+			if i.Phase != record.Running || i.Role != app.Standby { // else it takes over as it is
 				i.runs = want.Definition
 			}
-			i.Phase, i.Role, i.Epoch, i.term, i.Handover = model.Starting, app.Active, want.Epoch, p.term, nil
+			i.Phase, i.Role, i.Epoch, i.term, i.Handover = record.Starting, app.Active, want.Epoch, p.term, nil
 		}
-	case want.Phase == model.Quiesced && active:
-		i.Phase, i.Handover = model.Quiescing, nil
-	case want.Phase == model.Quiesced:
+	case want.Phase == record.Quiesced && active:
+		i.Phase, i.Handover = record.Quiescing, nil
+	case want.Phase == record.Quiesced:
 		i.Epoch = want.Epoch
-	case want.Phase == model.Running && active, want.Phase == model.Idle && active:
-		i.Phase = model.Stopping
-	case want.Phase == model.Running && (i.Phase != model.Running || i.Role != app.Standby):
-		i.Phase, i.Role, i.Epoch, i.Handover, i.runs = model.Starting, app.Standby, want.Epoch, nil, want.Definition
-	case want.Phase == model.Idle && i.Phase != model.Stopping && i.Phase != model.Quiescing:
-		i.Phase, i.Role, i.Epoch, i.Handover = model.Idle, app.Standby, want.Epoch, nil
+	case want.Phase == record.Running && active, want.Phase == record.Idle && active:
+		i.Phase = record.Stopping
+	case want.Phase == record.Running && (i.Phase != record.Running || i.Role != app.Standby):
+		i.Phase, i.Role, i.Epoch, i.Handover, i.runs = record.Starting, app.Standby, want.Epoch, nil, want.Definition
+	case want.Phase == record.Idle && i.Phase != record.Stopping && i.Phase != record.Quiescing:
+		i.Phase, i.Role, i.Epoch, i.Handover = record.Idle, app.Standby, want.Epoch, nil
 	}
 }
 
@@ -318,32 +319,32 @@ func (m *cluster) progress(p *process, fails func() bool) {
 		i := p.instances[name]
 		was := i.Phase
 		switch {
-		case i.Role == app.Active && (i.Phase == model.Starting || i.Phase == model.Running) && !p.holds(m.clock, i.term):
-			i.Phase, i.Err, i.spent = model.Stopping, "lease lost", max(i.spent, i.Epoch)
-		case i.Phase == model.Stopping:
-			i.Phase, i.Role = model.Idle, app.Standby
-		case i.Phase == model.Quiescing:
-			i.Phase, i.Handover = model.Quiesced, []byte("h")
-		case i.Phase == model.Starting, i.Phase == model.Running:
-			i.Phase = model.Running
+		case i.Role == app.Active && (i.Phase == record.Starting || i.Phase == record.Running) && !p.holds(m.clock, i.term):
+			i.Phase, i.Err, i.spent = record.Stopping, "lease lost", max(i.spent, i.Epoch)
+		case i.Phase == record.Stopping:
+			i.Phase, i.Role = record.Idle, app.Standby
+		case i.Phase == record.Quiescing:
+			i.Phase, i.Handover = record.Quiesced, []byte("h")
+		case i.Phase == record.Starting, i.Phase == record.Running:
+			i.Phase = record.Running
 			if m.failing && (fails() || i.Instance.App == m.broken && i.runs == p.definition(i.Instance.Unit)) {
-				i.Phase, i.Err = model.Failed, "broke"
+				i.Phase, i.Err = record.Failed, "broke"
 				if i.Role == app.Active {
 					i.spent = max(i.spent, i.Epoch)
 				}
 				if i.Role == app.Active && m.spec.Applications[name.App].Restart != spec.Permanent {
-					i.Phase, i.Err = model.Completed, ""
+					i.Phase, i.Err = record.Completed, ""
 				}
 			}
 		}
 		behind := i.Lag
-		if i.Lag = 0; m.failing && i.Phase == model.Running && i.Role == app.Standby { // it keeps up once nothing fails any more
+		if i.Lag = 0; m.failing && i.Phase == record.Running && i.Role == app.Standby { // it keeps up once nothing fails any more
 			i.Lag = m.clock / time.Second % 3 * 2 * time.Second
 		}
 		if i.Phase != was || i.Lag != behind {
 			p.say(i)
 		}
-		if was == model.Stopping || was == model.Quiescing {
+		if was == record.Stopping || was == record.Quiescing {
 			i.want.Definition = cmp.Or(p.definition(name.Unit), i.want.Definition)
 			m.goal(p, i, i.want)
 			p.say(i)
@@ -377,7 +378,7 @@ func (m *cluster) planNow(t rapid.TB) planner.Whole {
 }
 
 // completedStays fails if a unit that had completed is to run again, and nobody has asked for that.
-func (m *cluster) completedStays(t rapid.TB, before map[model.Unit]model.Order) {
+func (m *cluster) completedStays(t rapid.TB, before map[model.Unit]record.Order) {
 	for _, u := range m.spec.Units().All {
 		was, now := before[u.Name], m.orders[u.Name]
 		if len(was.Completed) == len(u.Run) && len(now.Completed) < len(u.Run) && now.Wish <= was.Wish {
@@ -400,7 +401,7 @@ func (m *cluster) newLeader() {
 	}
 }
 
-func (m *cluster) broadcast(before map[model.Unit]model.Order) {
+func (m *cluster) broadcast(before map[model.Unit]record.Order) {
 	for _, u := range m.units() {
 		if fmt.Sprintf("%+v", before[u.Name]) == fmt.Sprintf("%+v", m.orders[u.Name]) {
 			continue

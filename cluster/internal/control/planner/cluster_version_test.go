@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -82,7 +83,7 @@ func (p *process) follow(units *spec.Units) {
 	for _, name := range slices.SortedFunc(maps.Keys(p.instances), model.Instance.Compare) {
 		i := p.instances[name]
 		is := p.definition(name.Unit)
-		if is == "" || i.Phase != model.Running && i.Phase != model.Starting {
+		if is == "" || i.Phase != record.Running && i.Phase != record.Starting {
 			continue
 		}
 		switch {
@@ -99,8 +100,8 @@ func (p *process) follow(units *spec.Units) {
 // renew has an instance that stands by start by the present definition if the leader has said so.
 func (p *process) renew(i *instance) {
 	is := p.definition(i.Instance.Unit)
-	if i.Role == app.Standby && i.Phase == model.Running && i.runs != is && i.renewal == (model.Renewal{Member: p.member, Definition: is}) {
-		i.Phase, i.runs = model.Starting, is
+	if i.Role == app.Standby && i.Phase == record.Running && i.runs != is && i.renewal == (record.Renewal{Member: p.member, Definition: is}) {
+		i.Phase, i.runs = record.Starting, is
 	}
 }
 
@@ -108,7 +109,7 @@ func (p *process) renew(i *instance) {
 func (p *process) say(i *instance) {
 	r := i.Report
 	switch is := p.definition(r.Instance.Unit); {
-	case r.Phase == model.Failed, r.Phase == model.Running && (r.Role == app.Standby || is != "" && i.runs != is):
+	case r.Phase == record.Failed, r.Phase == record.Running && (r.Role == app.Standby || is != "" && i.runs != is):
 		r.Definition = i.runs
 	}
 	p.outbox = append(p.outbox, p.withProbe(r))
@@ -142,7 +143,7 @@ func (m *cluster) keepsStandbysWarm(t rapid.TB, steps []model.Step) {
 			}
 			for _, name := range u.Standby {
 				r, _ := m.last(o.Renewal.Member, model.Instance{Unit: u.Name, App: name})
-				if !slices.Contains(o.Completed, name) && (r.Phase != model.Running || r.Definition != u.Definition) {
+				if !slices.Contains(o.Completed, name) && (r.Phase != record.Running || r.Definition != u.Definition) {
 					t.Fatalf("%s: %s, while %s is %+v", s.Unit, s.What, u.Name, o)
 				}
 			}
@@ -151,9 +152,9 @@ func (m *cluster) keepsStandbysWarm(t rapid.TB, steps []model.Step) {
 }
 
 // allOf says whether everything of an activation has reported so.
-func (m *cluster) allOf(o model.Order) bool {
+func (m *cluster) allOf(o record.Order) bool {
 	return !slices.ContainsFunc(o.Active.Apps, func(name string) bool {
 		r, _ := m.last(o.Active.Member, model.Instance{Unit: o.Unit, App: name})
-		return !slices.Contains(o.Completed, name) && (r.Phase != model.Running || r.Role != app.Active || r.Epoch != o.Active.Epoch)
+		return !slices.Contains(o.Completed, name) && (r.Phase != record.Running || r.Role != app.Active || r.Epoch != o.Active.Epoch)
 	})
 }

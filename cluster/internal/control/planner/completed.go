@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // completed says whether all applications of a unit have ended for good.
-func completed(o *model.Order, r *rules) bool {
+func completed(o *record.Order, r *rules) bool {
 	return len(o.Completed) > 0 && !slices.ContainsFunc(r.Run, func(name string) bool { return !slices.Contains(o.Completed, name) })
 }
 
@@ -21,9 +22,9 @@ func (t *turn) noteCompleted() {
 	}
 	for _, name := range t.runOf(a) {
 		r, answered := t.report(a.Member, name, a.Epoch)
-		if answered && r.Epoch == a.Epoch && r.Phase == model.Completed && !slices.Contains(o.Completed, name) {
+		if answered && r.Epoch == a.Epoch && r.Phase == record.Completed && !slices.Contains(o.Completed, name) {
 			o.Completed = append(o.Completed, name)
-			t.step(name+" has completed", cmp.Or(model.OneLine(r.Err), "its work is done"))
+			t.step(name+" has completed", cmp.Or(record.OneLine(r.Err), "its work is done"))
 		}
 	}
 	if !completed(o, t.rules) || len(t.works(t.runOf(a))) > 0 || restarts(o) && !t.gone(a.Member) {

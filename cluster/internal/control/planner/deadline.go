@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -89,7 +90,7 @@ const (
 	toBeRetried                // the end of the pause after a failure, while every candidate is in a back-off
 )
 
-func ends(a *model.Activation) Stage           { return Stage{What: ToEnd, Epoch: a.Epoch} }
+func ends(a *record.Activation) Stage          { return Stage{What: ToEnd, Epoch: a.Epoch} }
 func standsBy(member model.Member) Stage       { return Stage{What: StoodBy, Member: member} }
 func comesToStandBy(member model.Member) Stage { return Stage{What: ToStandBy, Member: member} }
 func (s Stage) is(other Stage) bool {
@@ -188,8 +189,8 @@ func (t *turn) limit(stage Stage) time.Duration {
 // A fault is why the activation of a member in contact is taken back.
 type fault struct {
 	kind   faultKind
-	app    string       // with lacksApp and unanswered
-	report model.Report // with hasQuit
+	app    string        // with lacksApp and unanswered
+	report record.Report // with hasQuit
 }
 
 type faultKind uint8
@@ -204,7 +205,7 @@ const (
 )
 
 // faultOf finds the fault of an activation. A member that is only slow keeps the unit if nobody else could take over: an alarm says so.
-func (t *turn) faultOf(a *model.Activation) fault {
+func (t *turn) faultOf(a *record.Activation) fault {
 	if a.Released {
 		return fault{kind: wasReleased}
 	}

@@ -1,6 +1,6 @@
 package planner
 
-import "github.com/gendac/gendac/cluster/model"
+import "github.com/gendac/gendac/cluster/internal/control/record"
 
 // A history is what the planner knows about earlier versions of the specification.
 type history struct {
@@ -10,7 +10,7 @@ type history struct {
 
 // nextEpoch is the epoch of the activation after last. A resource remembers the highest epoch that it has seen, from whatever unit. So a
 // unit that may be taking one over from another unit starts above all of them.
-func (t *turn) nextEpoch(last *model.Activation) uint64 {
+func (t *turn) nextEpoch(last *record.Activation) uint64 {
 	floor := max(t.order.Epoch, t.epochsAbove)
 	if t.order.Epoch == 0 { // it may have had an order that was erased
 		floor = max(floor, t.epochsErased)

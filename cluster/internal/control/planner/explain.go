@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -80,7 +81,7 @@ func (t *turn) whyHere(isOver bool) string {
 	}
 }
 
-func began(a *model.Activation) string {
+func began(a *record.Activation) string {
 	switch a.Kind {
 	case app.Failover:
 		return "it failed over from " + a.From

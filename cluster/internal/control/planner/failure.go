@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -13,7 +14,7 @@ import (
 // forgetFailures drops the failures that no longer count.
 func (t *turn) forgetFailures() {
 	o := &t.order
-	o.Failures = slices.DeleteFunc(o.Failures, func(f model.Failure) bool {
+	o.Failures = slices.DeleteFunc(o.Failures, func(f record.Failure) bool {
 		lapse := t.choice.Lapse(f, t.madeUp(f))
 		if lapse != selection.Counts {
 			t.step("forget the failure of "+f.Member.String(), t.sayLapse(lapse, f))
@@ -24,7 +25,7 @@ func (t *turn) forgetFailures() {
 
 // madeUp is when the group will have run where it failed for selection.MaxBackoff, in a role that shows something: who failed as
 // active does not make up for it by standing by. It is zero while the group does not run there.
-func (t *turn) madeUp(f model.Failure) time.Time {
+func (t *turn) madeUp(f record.Failure) time.Time {
 	o := &t.order
 	if !t.settled() {
 		return time.Time{}
@@ -44,14 +45,14 @@ func (t *turn) madeUp(f model.Failure) time.Time {
 // or as standby.
 func (t *turn) recordFailures(member model.Member, epoch uint64, active bool) {
 	if report, failed := t.failed(member, epoch); failed && !t.differs(report.Definition) { // else it starts by another one now
-		t.avoid(model.Failure{
+		t.avoid(record.Failure{
 			Member: member, Epoch: epoch, Instance: report.Instance, Err: report.Err, Active: active, Definition: t.rules.Definition,
 		}, report.Instance.String()+" failed there")
 	}
 }
 
 // avoid keeps the member of a failure from being chosen for a while. A process of the past is not chosen anyway.
-func (t *turn) avoid(f model.Failure, why string) {
+func (t *turn) avoid(f record.Failure, why string) {
 	if t.up(f.Member.Name) != f.Member {
 		return
 	}
@@ -82,13 +83,13 @@ func (t *turn) dueRetry() (model.Member, wait) {
 }
 
 // failedAt reports whether an application of the unit has failed in an epoch.
-func failedAt(o *model.Order, epoch uint64) bool {
-	return slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return f.Epoch == epoch && !f.Lost })
+func failedAt(o *record.Order, epoch uint64) bool {
+	return slices.ContainsFunc(o.Failures, func(f record.Failure) bool { return f.Epoch == epoch && !f.Lost })
 }
 
 // recordLoss counts the loss of a process that was active and was not about to end. A process that dies each time that
 // it becomes active would otherwise disturb a healthy active for ever, since each start of it is a new incarnation.
-func (t *turn) recordLoss(a *model.Activation) {
+func (t *turn) recordLoss(a *record.Activation) {
 	o := &t.order
 	if f, failed := t.choice.Failure(a.Member.Name); failed && f.Epoch == a.Epoch {
 		return // counted already
@@ -97,7 +98,7 @@ func (t *turn) recordLoss(a *model.Activation) {
 	if orderly || !t.gone(a.Member) || t.ended(a) {
 		return
 	}
-	f := model.Failure{Member: a.Member, Epoch: a.Epoch, Err: "its process was lost while it was active", Active: true, Lost: true}
+	f := record.Failure{Member: a.Member, Epoch: a.Epoch, Err: "its process was lost while it was active", Active: true, Lost: true}
 	o.Failures, f = selection.Count(o.Failures, f, t.now)
 	what := "remember the loss of " + a.Member.String()
 	if wait := selection.Backoff(f); wait > 0 {

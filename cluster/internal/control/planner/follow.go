@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -63,7 +64,7 @@ func (p *Planner) Follow(s *spec.Spec, units *spec.Units) {
 func strangers(s *spec.Spec, known map[model.Unit]*unit) []string {
 	found := map[string]bool{}
 	for _, u := range known {
-		for _, o := range []*model.Order{&u.order, u.before} {
+		for _, o := range []*record.Order{&u.order, u.before} {
 			if o == nil {
 				continue
 			}
@@ -106,7 +107,7 @@ func (u *unit) erased() bool { return u.removed && !u.ordered() }
 func (p *Planner) other(name model.Unit, learn func(u *unit)) {
 	u := p.others[name]
 	if u == nil {
-		u = &unit{name: name, order: model.Order{Unit: name}, heap: -1}
+		u = &unit{name: name, order: record.Order{Unit: name}, heap: -1}
 		p.others[name] = u
 	}
 	learn(u)
@@ -118,7 +119,7 @@ func (p *Planner) other(name model.Unit, learn func(u *unit)) {
 }
 
 // stillRuns are the applications of a removed unit that may run somewhere. What a member that is out of contact has as a standby does not count.
-func (c *census) stillRuns(u *unit, o *model.Order) []string {
+func (c *census) stillRuns(u *unit, o *record.Order) []string {
 	if (progress{u, o, c}).phase() != vacant {
 		return u.rules.Run
 	}
@@ -132,7 +133,7 @@ func (c *census) stillRuns(u *unit, o *model.Order) []string {
 }
 
 // stopped says whether nothing of a removed unit runs any more.
-func (c *census) stopped(u *unit, o *model.Order) bool {
+func (c *census) stopped(u *unit, o *record.Order) bool {
 	return len(o.Standby) == 0 && len(c.stillRuns(u, o)) == 0
 }
 
@@ -146,7 +147,7 @@ func (t *turn) erase() {
 		t.out.epochsErased = o.Epoch
 	case slices.ContainsFunc(t.wishes.All(), func(w model.Wish) bool { return vacancy.Confirms(&w, t.name) }): // the wish reads its result from the order
 	default:
-		t.order = model.Order{Unit: t.name}
+		t.order = record.Order{Unit: t.name}
 		t.step("erase its order", "it has stopped, and was removed from the specification")
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -28,8 +29,8 @@ groups: [{name: lanes, on: [a1, b1], copies: 3, run: [x], standby: %d}]
 		p := planner.New(next, next.Units())
 		p.Members(planner.Facts{Version: 2, Members: []planner.MemberFacts{{Member: active, State: model.Up}, {Member: standby, State: model.Up}}})
 		for _, u := range former.Units().All {
-			o := model.Order{Unit: u.Name, Epoch: 1, Active: &model.Activation{Member: active, Epoch: 1, Definition: u.Definition}}
-			runs := model.Report{Member: active, Instance: model.Instance{Unit: u.Name, App: "x"}, Phase: model.Running, Role: app.Active, Epoch: 1, Definition: u.Definition}
+			o := record.Order{Unit: u.Name, Epoch: 1, Active: &record.Activation{Member: active, Epoch: 1, Definition: u.Definition}}
+			runs := record.Report{Member: active, Instance: model.Instance{Unit: u.Name, App: "x"}, Phase: record.Running, Role: app.Active, Epoch: 1, Definition: u.Definition}
 			p.Report(runs)
 			if standbys > 0 {
 				o.Standby, runs.Member, runs.Role = []model.Member{standby}, standby, app.Standby
@@ -74,7 +75,7 @@ groups: [{name: g, on: [a1], run: [g]}, {name: h, on: [b1, c1], run: [h], standb
 			o := c.Order
 			u, _ := former.Units().Find(o.Unit)
 			p.Order(o)
-			runs := model.Report{Instance: model.Instance{Unit: o.Unit, App: o.Unit.Group}, Phase: model.Running, Role: app.Standby, Epoch: o.Epoch, Definition: u.Definition}
+			runs := record.Report{Instance: model.Instance{Unit: o.Unit, App: o.Unit.Group}, Phase: record.Running, Role: app.Standby, Epoch: o.Epoch, Definition: u.Definition}
 			for _, runs.Member = range o.Standby {
 				p.Report(runs)
 			}
@@ -107,8 +108,8 @@ groups: [{name: g, on: [a1, b1, c1], run: [x], standby: 2}]
 	u, active := s.Units().All[0], model.Member{Name: "a1", Incarnation: 1}
 	up := []planner.MemberFacts{{Member: active, State: model.Up}, {Member: model.Member{Name: "b1", Incarnation: 1}, State: model.Up}}
 	p.Members(planner.Facts{Version: 1, Members: up[:1]})
-	p.Order(model.Order{Unit: u.Name, Epoch: 1, Active: &model.Activation{Member: active, Epoch: 1, Definition: u.Definition}})
-	p.Report(model.Report{Member: active, Instance: model.Instance{Unit: u.Name, App: "x"}, Phase: model.Running, Role: app.Active, Epoch: 1, Definition: u.Definition})
+	p.Order(record.Order{Unit: u.Name, Epoch: 1, Active: &record.Activation{Member: active, Epoch: 1, Definition: u.Definition}})
+	p.Report(record.Report{Member: active, Instance: model.Instance{Unit: u.Name, App: "x"}, Phase: record.Running, Role: app.Active, Epoch: 1, Definition: u.Definition})
 	p.Plan(start)
 	p.Plan(later)
 	p.Members(planner.Facts{Version: 1, Members: up})

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -76,7 +77,7 @@ func (p *Planner) pretendFormer() {
 			continue
 		}
 		for _, name := range u.runOf(a) {
-			if r, said := u.report(a.Member, name, a.Epoch); said && r.Phase == model.Running && r.Role == app.Active && r.Epoch == a.Epoch && r.Definition == "" {
+			if r, said := u.report(a.Member, name, a.Epoch); said && r.Phase == record.Running && r.Role == app.Active && r.Epoch == a.Epoch && r.Definition == "" {
 				r.Definition = u.former
 				p.Report(r)
 			}
@@ -101,7 +102,7 @@ func (p *Planner) pretend(u *unit) {
 		former := u.standsByFormer(member) && !u.isRenewed(member)
 		for _, r := range slices.Backward(u.reports) { // taking one back shifts those after it
 			if r.Member == member && r.Role == app.Standby && !former && !slices.Contains(u.rules.Run, r.Instance.App) {
-				p.Report(model.Report{Member: member, Instance: r.Instance})
+				p.Report(record.Report{Member: member, Instance: r.Instance})
 			}
 		}
 		for _, name := range union(u.rules.Run, u.order.Apps()) { // what it has no more is to quiesce, too
@@ -115,21 +116,21 @@ func (p *Planner) pretend(u *unit) {
 }
 
 // obeyed is what an instance says when it has done what the order of its unit says; false if it goes on as it is.
-func (u *unit) obeyed(member model.Member, name string, former bool) (model.Report, bool) {
+func (u *unit) obeyed(member model.Member, name string, former bool) (record.Report, bool) {
 	o := &u.order
-	r := model.Report{Member: member, Instance: model.Instance{Unit: u.name, App: name}, Phase: model.Idle, Epoch: o.Epoch}
+	r := record.Report{Member: member, Instance: model.Instance{Unit: u.name, App: name}, Phase: record.Idle, Epoch: o.Epoch}
 	was, said := u.report(member, name, 0)
 	switch active := o.Active != nil && o.Active.Member == member; {
-	case slices.Contains(o.Completed, name), was.Phase == model.Completed && was.Epoch == o.Epoch:
+	case slices.Contains(o.Completed, name), was.Phase == record.Completed && was.Epoch == o.Epoch:
 		return r, false
 	case active && slices.Contains(u.runOf(o.Active), name):
-		r.Phase, r.Role = model.Running, app.Active
+		r.Phase, r.Role = record.Running, app.Active
 		r.Definition = u.goesOnBy(was)
 		if o.Quiesce {
-			r.Phase, r.Definition = model.Quiesced, ""
+			r.Phase, r.Definition = record.Quiesced, ""
 		}
 	case slices.Contains(o.Standby, member) && slices.Contains(u.rules.Standby, name):
-		r.Phase, r.Definition = model.Running, u.rules.Definition
+		r.Phase, r.Definition = record.Running, u.rules.Definition
 		if former {
 			return was, false
 		}
@@ -140,9 +141,9 @@ func (u *unit) obeyed(member model.Member, name string, former bool) (model.Repo
 }
 
 // goesOnBy is the former definition by which an active instance runs, if it needs a new start for the present one.
-func (u *unit) goesOnBy(was model.Report) model.Definition {
+func (u *unit) goesOnBy(was record.Report) model.Definition {
 	switch {
-	case was.Phase != model.Running:
+	case was.Phase != record.Running:
 	case was.Role == app.Active && was.Epoch == u.order.Active.Epoch:
 		return was.Definition
 	case was.Role == app.Standby && was.Definition.Starts() != u.rules.Definition.Starts():

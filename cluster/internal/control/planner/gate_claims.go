@@ -4,18 +4,18 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // blocker returns a claim that keeps the unit from its activation after last. The unit has another turn when claims change.
-func (t *turn) blocker(last *model.Activation) (vacancy.Claim, bool) {
+func (t *turn) blocker(last *record.Activation) (vacancy.Claim, bool) {
 	claim, blocks := t.claims.Blocker(t.share(), &t.order, last)
 	t.out.claimant = t.out.claimant || blocks
 	return claim, blocks
 }
 
 // awaitClaim returns the wait of the activation after last for a claim.
-func (t *turn) awaitClaim(last *model.Activation) wait {
+func (t *turn) awaitClaim(last *record.Activation) wait {
 	if claim, blocks := t.blocker(last); blocks {
 		return activeAwaits(t.sayClaim(claim, t.name))
 	}
@@ -34,7 +34,7 @@ func (p progress) isStalled(claims *vacancy.Claims) bool {
 }
 
 // awaitOthers returns the wait of a unit that is handing over for other units.
-func (t *turn) awaitOthers(a *model.Activation) wait {
+func (t *turn) awaitOthers(a *record.Activation) wait {
 	if w := t.awaitClaim(a); w.blocks() || len(t.share().Surplus(a)) == 0 { // see pacing.Move.BlocksNeed
 		return w
 	}

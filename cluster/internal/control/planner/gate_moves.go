@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -75,7 +76,7 @@ func (t *turn) awaitPacing(reason pacing.Reason) wait {
 
 // staysOn says whether a unit goes on for now where its member is to give it back: until others that need it have stopped, or until it
 // may move.
-func (t *turn) staysOn(a *model.Activation) (w wait, stays bool) {
+func (t *turn) staysOn(a *record.Activation) (w wait, stays bool) {
 	switch {
 	case t.ended(a):
 	case t.asked.Halted != nil:

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -81,7 +82,7 @@ func (t *turn) need() pacing.Need {
 
 // awaitNeeds returns the wait of a unit that nobody has for other groups: always for those that it needs; at a start also for those
 // that come first, and not for ever.
-func (t *turn) awaitNeeds(last *model.Activation) wait {
+func (t *turn) awaitNeeds(last *record.Activation) wait {
 	if need := t.need(); need.Unmet() {
 		return activeAwaits(t.say.need(need))
 	}

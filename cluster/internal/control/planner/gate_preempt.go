@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // makeRoom has units of a lower priority leave a member if no member has room for this one. It costs time in the units that its
 // candidates have.
-func (t *turn) makeRoom(last *model.Activation) wait {
+func (t *turn) makeRoom(last *record.Activation) wait {
 	if !t.rules.Preempt {
 		return wait{}
 	}
@@ -53,7 +54,7 @@ func (t *turn) roomAwaited(member model.Member) bool {
 }
 
 // preemptor returns the unit of a higher priority for which this one leaves its member; nil if there is none.
-func (t *turn) preemptor(a *model.Activation) *unit {
+func (t *turn) preemptor(a *record.Activation) *unit {
 	if !t.roomAwaited(a.Member) {
 		return nil
 	}

@@ -6,19 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
 // handoverLoss returns what the move of an activation has lost, while these wishes are known. OS processes hand nothing over.
-func handoverLoss(p progress, last *model.Activation, defined map[string]spec.Application, wishes []model.Wish) (loss model.HandoverLoss) {
+func handoverLoss(p progress, last *record.Activation, defined map[string]spec.Application, wishes []model.Wish) (loss record.HandoverLoss) {
 	for _, name := range p.works(p.of.runOf(last)) {
 		switch r, reported := p.of.report(last.Member, name, last.Epoch); {
 		case defined[name].Guarded() || r.HandoverUnused:
 		case !reported || !r.Phase.Over():
 			loss.Why = last.Member.Name + " was lost before " + name + " had stopped"
-		case r.Err != "" && (r.Phase != model.Quiesced || strings.Contains(r.Err, "handover")):
-			loss.Why = model.OneLine(name + ": " + r.Err)
+		case r.Err != "" && (r.Phase != record.Quiesced || strings.Contains(r.Err, "handover")):
+			loss.Why = record.OneLine(name + ": " + r.Err)
 		}
 	}
 	for _, w := range wishes {
@@ -27,13 +28,13 @@ func handoverLoss(p progress, last *model.Activation, defined map[string]spec.Ap
 		}
 	}
 	if loss.Wish == 0 { // no command waits to be told
-		return model.HandoverLoss{}
+		return record.HandoverLoss{}
 	}
 	return loss
 }
 
 // droppedHandovers returns a step for each handover that is lost when next replaces the last activation of the stored order.
-func droppedHandovers(stored progress, next *model.Activation) (steps []model.Step) {
+func droppedHandovers(stored progress, next *record.Activation) (steps []model.Step) {
 	last := stored.last()
 	if last == nil || last == next {
 		return nil
@@ -49,7 +50,7 @@ func droppedHandovers(stored progress, next *model.Activation) (steps []model.St
 	}
 	for _, name := range stored.of.runOf(last) {
 		r, answered := stored.of.report(last.Member, name, last.Epoch)
-		isUnused := !answered || r.HandoverUnused || r.Phase == model.Starting
+		isUnused := !answered || r.HandoverUnused || r.Phase == record.Starting
 		switch {
 		case len(passedOn[name]) == 0 && isUnused:
 			drop(name, last.Handover[name], last.Member.Name+" was given it, and has not reported that it runs")

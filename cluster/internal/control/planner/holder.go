@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
 // This file gathers the facts for package vacancy, and acts on its verdicts about leases and fences.
 
 // formerHolder gathers the evidence of the end of an activation.
-func (t *turn) formerHolder(a *model.Activation) vacancy.Holder {
+func (t *turn) formerHolder(a *record.Activation) vacancy.Holder {
 	return vacancy.Holder{
 		Process:       t.process(a.Member, t.name.Group),
 		Epoch:         a.Epoch,
@@ -26,7 +26,7 @@ func (t *turn) formerHolder(a *model.Activation) vacancy.Holder {
 }
 
 // vacated returns why nothing of an activation can act any more, or else the wait for that.
-func (t *turn) vacated(a *model.Activation) (why string, w wait) {
+func (t *turn) vacated(a *record.Activation) (why string, w wait) {
 	v := vacancy.Judge(t.formerHolder(a), t.clock)
 	until := t.wall(v.Until)
 	if v.Code == vacancy.Stopping {
@@ -40,7 +40,7 @@ func (t *turn) vacated(a *model.Activation) (why string, w wait) {
 }
 
 // fenceLost asks for the fence of a lost member if the unit could go on elsewhere with it.
-func (t *turn) fenceLost(last *model.Activation) wait {
+func (t *turn) fenceLost(last *record.Activation) wait {
 	after, may := vacancy.FenceLost(t.formerHolder(last), t.spec.Timing.Election.Std())
 	if !may || len(t.rules.Fence) == 0 || t.asked.Halted != nil {
 		return wait{}
@@ -99,7 +99,7 @@ func (t *turn) withdraw() {
 	}
 	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.rules.answer))
 	if f, failed := t.choice.Failure(a.Member.Name); t.up(a.Member.Name) == a.Member && (!failed || f.Epoch != a.Epoch) {
-		t.avoid(model.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
+		t.avoid(record.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
 	}
 	if next, found := t.instead(a.Member); found && o.Quiesce && o.Target == a.Member { // it was to start anew, and does not get the unit back
 		t.quiesce(next, why)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -45,7 +46,7 @@ func (t *turn) reviewMaintenance() {
 		t.step(fmt.Sprintf("maintain it on %v", m.Members), "so the wishes say")
 	}
 	var service vacancy.Service
-	var dir model.GuardDir
+	var dir record.GuardDir
 	if last := t.last(); last != nil {
 		guarded := func(name string) bool { return t.spec.Applications[name].Guarded() }
 		service = vacancy.Service{
@@ -64,15 +65,15 @@ func (t *turn) reviewMaintenance() {
 		if was.Unguarded == "" {
 			t.step("keep it for "+m.Unguarded, "its services may stay active without a lease")
 		}
-		if dir != (model.GuardDir{}) && dir != m.GuardDir {
+		if dir != (record.GuardDir{}) && dir != m.GuardDir {
 			m.GuardDir = dir
 			t.step("look for its commands in "+dir.Path, m.Unguarded+" keeps their guards there")
 		}
 	case vacancy.EndedStopped:
-		m.Unguarded, m.GuardDir = "", model.GuardDir{}
+		m.Unguarded, m.GuardDir = "", record.GuardDir{}
 		t.step("keep it for "+was.Unguarded+" no more", "it has stopped")
 	case vacancy.EndedGuarded:
-		m.Unguarded, m.GuardDir = "", model.GuardDir{}
+		m.Unguarded, m.GuardDir = "", record.GuardDir{}
 		t.step("keep it for "+was.Unguarded+" no more", "its lease guards it again")
 	case vacancy.Unchanged:
 	}
@@ -98,7 +99,7 @@ func (t *turn) mayAdopt(member model.Member) bool {
 }
 
 // awaitPinned gives a unit back to the only member that may have it.
-func (t *turn) awaitPinned(last *model.Activation, why string) wait {
+func (t *turn) awaitPinned(last *record.Activation, why string) wait {
 	if t.leftBehind(last) { // alarmDoubts says so
 		return wait{kind: forActive}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -79,7 +80,7 @@ func (p *Planner) Look(v View) {
 	for _, r := range v.Reports {
 		u := known(r.Instance.Unit)
 		if u != nil {
-			if was, said := u.report(r.Member, r.Instance.App, 0); said && was.Phase != model.Unreported && compare(r, was) <= 0 {
+			if was, said := u.report(r.Member, r.Instance.App, 0); said && was.Phase != record.Unreported && compare(r, was) <= 0 {
 				continue
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -92,7 +93,7 @@ func (c *census) isMember(name string) bool {
 
 // runsFormer says whether anything of the unit runs by a former definition on a member in contact.
 func (c *census) runsFormer(u *unit) bool {
-	return slices.ContainsFunc(u.reports, func(r model.Report) bool {
-		return r.Phase == model.Running && u.differs(r.Definition) && !c.gone(r.Member)
+	return slices.ContainsFunc(u.reports, func(r record.Report) bool {
+		return r.Phase == record.Running && u.differs(r.Definition) && !c.gone(r.Member)
 	})
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -76,6 +77,6 @@ func (p progress) at(name string) bool {
 }
 
 // isDue says whether a Move or Restart has yet to be begun for an order, and still may be. w may be nil.
-func isDue(w *model.Wish, o *model.Order, now time.Time) bool {
+func isDue(w *model.Wish, o *record.Order, now time.Time) bool {
 	return w != nil && w.ID > o.Wish && (w.Until.IsZero() || now.Before(w.Until))
 }

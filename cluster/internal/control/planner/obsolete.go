@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -32,7 +33,7 @@ func (t *turn) forgetObsolete() {
 	if t.removed || (o.Stopped == nil && len(o.Absent)+len(o.Completed) == 0) {
 		return
 	}
-	o.Absent = slices.DeleteFunc(o.Absent, func(a model.Absence) bool {
+	o.Absent = slices.DeleteFunc(o.Absent, func(a record.Absence) bool {
 		if t.choice.IsCandidate(a.Member) {
 			return false
 		}
@@ -59,8 +60,8 @@ func (t *turn) forgetObsolete() {
 }
 
 // needsConfirmation says whether an activation, a report or a wish still refers to the confirmed stop of a member.
-func needsConfirmation(name string, o *model.Order, reports []model.Report, wishes []model.Wish) bool {
+func needsConfirmation(name string, o *record.Order, reports []record.Report, wishes []model.Wish) bool {
 	return selection.Tried(o, name) ||
-		slices.ContainsFunc(reports, func(r model.Report) bool { return r.Member.Name == name }) ||
+		slices.ContainsFunc(reports, func(r record.Report) bool { return r.Member.Name == name }) ||
 		slices.ContainsFunc(wishes, func(w model.Wish) bool { return w.Member == name && vacancy.Confirms(&w, o.Unit) })
 }

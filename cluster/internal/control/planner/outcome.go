@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -103,7 +104,7 @@ func (p *Planner) index(t *turn) {
 }
 
 // urgency says what waits for a changed order.
-func urgency(was, now *model.Order) Urgency {
+func urgency(was, now *record.Order) Urgency {
 	switch {
 	case now.Active == nil || was.Active != nil && was.Active.Epoch == now.Active.Epoch:
 		return Upkeep

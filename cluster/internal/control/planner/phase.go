@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -38,20 +39,20 @@ func (p progress) phase() phase {
 func (ph phase) lacksActive() bool { return ph != held && ph != handingOver }
 
 // becomeHeld gives the unit to a new activation.
-func becomeHeld(o *model.Order, next *model.Activation) {
+func becomeHeld(o *record.Order, next *record.Activation) {
 	o.Renews = o.Renews && o.Quiesce
 	becomeVacant(o, "")
 	o.Epoch, o.Active = next.Epoch, next
 }
 
 // becomeHandingOver tells the active to leave its role for a member, which may be its own.
-func becomeHandingOver(o *model.Order, next model.Member, why string) {
+func becomeHandingOver(o *record.Order, next model.Member, why string) {
 	o.Quiesce, o.Target = true, next
-	o.Cause, o.Renews = model.OneLine(why), false
+	o.Cause, o.Renews = record.OneLine(why), false
 }
 
 // becomeLost notes since when the active is out of contact. It returns false if the order says so already.
-func becomeLost(o *model.Order, now time.Time) (isNew bool) {
+func becomeLost(o *record.Order, now time.Time) (isNew bool) {
 	if !o.LostAt.IsZero() {
 		return false
 	}
@@ -60,23 +61,23 @@ func becomeLost(o *model.Order, now time.Time) (isNew bool) {
 }
 
 // regainContact undoes becomeLost. It returns false if there is nothing to undo.
-func regainContact(o *model.Order) (wasLost bool) {
+func regainContact(o *record.Order) (wasLost bool) {
 	wasLost = !o.LostAt.IsZero()
 	o.LostAt = time.Time{}
 	return wasLost
 }
 
 // becomeEnding takes the activation back without a successor. The order keeps it as last.
-func becomeEnding(o *model.Order, last *model.Activation, why string) {
+func becomeEnding(o *record.Order, last *record.Activation, why string) {
 	if o.Quiesce {
 		o.Quiesce, o.Target = false, model.Member{}
 	}
 	o.Active, o.Previous = nil, last
-	o.Cause = model.OneLine(why)
+	o.Cause = record.OneLine(why)
 }
 
 // becomeVacant forgets the last activation, which must have ended, except for the name of its member.
-func becomeVacant(o *model.Order, last string) {
+func becomeVacant(o *record.Order, last string) {
 	o.Active, o.Previous = nil, nil
 	o.Quiesce, o.Target = false, model.Member{}
 	o.LostAt, o.Cause, o.Last = time.Time{}, "", last
@@ -85,7 +86,7 @@ func becomeVacant(o *model.Order, last string) {
 // The functions below change no phase. They are for the second meanings that stored orders give to LostAt, Target and Previous.
 
 // delayFirstStart returns since when a unit that has never started has waited for better candidates, and notes that at the first call.
-func delayFirstStart(o *model.Order, now time.Time) (since time.Time, isNew bool) {
+func delayFirstStart(o *record.Order, now time.Time) (since time.Time, isNew bool) {
 	isNew = o.LostAt.IsZero()
 	if isNew {
 		o.LostAt = now
@@ -94,10 +95,10 @@ func delayFirstStart(o *model.Order, now time.Time) (since time.Time, isNew bool
 }
 
 // reserveRoom names the member at which other units make room for a unit that lacks an active. It ends the handover of a lost active.
-func reserveRoom(o *model.Order, at model.Member) { o.Quiesce, o.Target = false, at }
+func reserveRoom(o *record.Order, at model.Member) { o.Quiesce, o.Target = false, at }
 
 // releaseRoom undoes reserveRoom, and returns the member; zero if no room was reserved.
-func releaseRoom(o *model.Order) (at model.Member) {
+func releaseRoom(o *record.Order) (at model.Member) {
 	if selection.AwaitsRoom(o) {
 		at, o.Target = o.Target, model.Member{}
 	}
@@ -105,19 +106,19 @@ func releaseRoom(o *model.Order) (at model.Member) {
 }
 
 // predecessor returns the member that has quiesced for the active, and is to become its standby.
-func predecessor(o *model.Order) (member model.Member, found bool) {
+func predecessor(o *record.Order) (member model.Member, found bool) {
 	if o.Active == nil || o.Previous == nil {
 		return model.Member{}, false
 	}
 	return o.Previous.Member, true
 }
 
-func keepPredecessor(o *model.Order, last *model.Activation) { o.Previous = bare(last) }
+func keepPredecessor(o *record.Order, last *record.Activation) { o.Previous = bare(last) }
 
-func dropPredecessor(o *model.Order) { o.Previous = nil }
+func dropPredecessor(o *record.Order) { o.Previous = nil }
 
 // amend replaces the latest activation of an order by a copy that may be changed.
-func amend(o *model.Order) *model.Activation {
+func amend(o *record.Order) *record.Activation {
 	at := &o.Active
 	if *at == nil {
 		at = &o.Previous
@@ -127,6 +128,6 @@ func amend(o *model.Order) *model.Activation {
 }
 
 // restarts says whether the active of a unit is told to quiesce for itself, because somebody has asked for that.
-func restarts(o *model.Order) bool {
+func restarts(o *record.Order) bool {
 	return o.Active != nil && o.Quiesce && o.Target == o.Active.Member && !o.Renews
 }

@@ -10,11 +10,12 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // phaseOf says where a unit is, as planner.md defines it.
-func phaseOf(o model.Order, members []planner.MemberFacts) string {
+func phaseOf(o record.Order, members []planner.MemberFacts) string {
 	up := func(m model.Member) bool {
 		return slices.ContainsFunc(members, func(f planner.MemberFacts) bool { return f.Member == m && f.State == model.Up })
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
@@ -120,7 +121,7 @@ func build(s *spec.Spec, units *spec.Units, removed []spec.Unit, strangers []str
 				p.groups = append(p.groups, r)
 			}
 		}
-		p.units = append(p.units, &unit{name: u.Name, rules: r, place: i, removed: i >= p.kept, order: model.Order{Unit: u.Name}, heap: -1})
+		p.units = append(p.units, &unit{name: u.Name, rules: r, place: i, removed: i >= p.kept, order: record.Order{Unit: u.Name}, heap: -1})
 	}
 	slices.SortStableFunc(p.units[:p.kept], func(a, b *unit) int {
 		return cmp.Or(b.rules.Priority-a.rules.Priority, a.rules.follows()-b.rules.follows())
@@ -234,7 +235,7 @@ func (p *Planner) Leaving(member model.Member, leaving bool) {
 }
 
 // Report takes the latest that an instance said. With the phase Unreported it takes back what it said before.
-func (p *Planner) Report(r model.Report) {
+func (p *Planner) Report(r record.Report) {
 	if u := p.named[r.Instance.Unit]; u == nil {
 		p.other(r.Instance.Unit, func(u *unit) { u.hear(r) })
 	} else if u.hear(r) {
@@ -244,7 +245,7 @@ func (p *Planner) Report(r model.Report) {
 
 // Order takes what the dictionary has for a unit. An order without an epoch and a holder is one that it does not have.
 // After a Change it is the answer that the planner waits for: the unit is not planned before.
-func (p *Planner) Order(o model.Order) {
+func (p *Planner) Order(o record.Order) {
 	p.history.highest = max(p.history.highest, o.Epoch)
 	u := p.named[o.Unit]
 	if u == nil {
@@ -278,7 +279,7 @@ func (p *Planner) Order(o model.Order) {
 // Mentions says whether an order names this incarnation as one that acts, or may have yet to end, or whether its failed stop is unconfirmed.
 func (p *Planner) Mentions(member model.Member) bool {
 	for u := range p.unitsAt(member.Name) {
-		for _, a := range []*model.Activation{u.order.Active, u.order.Previous} {
+		for _, a := range []*record.Activation{u.order.Active, u.order.Previous} {
 			if a != nil && a.Member == member {
 				return true
 			}

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/model"
-
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 // TestBackoffDoublesUpToFiveMinutes lets the only candidate of a group fail again and again, each time as soon as it is tried.
@@ -27,14 +27,14 @@ applications: {x: ` + application + `}
 groups: [{name: solo, on: [a1], run: [x]}]
 `)
 	member := model.Member{Name: "a1", Incarnation: 7}
-	w := &world{spec: s, now: start, orders: map[model.Unit]model.Order{}, members: []planner.MemberFacts{{Member: member, State: model.Up}}}
+	w := &world{spec: s, now: start, orders: map[model.Unit]record.Order{}, members: []planner.MemberFacts{{Member: member, State: model.Up}}}
 	for i, want := range []time.Duration{30, 60, 120, 240, 300, 300, 300} {
 		w.plan(t)
 		epoch := uint64(i + 1)
 		if a := w.orders[model.Unit{Group: "solo"}].Active; a == nil || a.Epoch != epoch {
 			t.Fatalf("try %d: active is %v", i, a)
 		}
-		w.report(model.Report{Member: member, Instance: model.Instance{Unit: model.Unit{Group: "solo"}, App: "x"}, Phase: model.Failed, Role: app.Active, Epoch: epoch, Err: "no"})
+		w.report(record.Report{Member: member, Instance: model.Instance{Unit: model.Unit{Group: "solo"}, App: "x"}, Phase: record.Failed, Role: app.Active, Epoch: epoch, Err: "no"})
 		p := w.plan(t)
 		if p.Orders[0].Active != nil || len(p.Alarms) != 1 || p.Alarms[0].Name != planner.NoCandidate {
 			t.Fatalf("failure %d: %+v", i, p)
@@ -49,12 +49,12 @@ groups: [{name: solo, on: [a1], run: [x]}]
 // TestMakeChangesNothingItIsGiven: a view can be shared.
 func TestMakeChangesNothingItIsGiven(t *testing.T) {
 	member := model.Member{Name: "b1", Incarnation: 2}
-	order := func() model.Order {
-		return model.Order{
+	order := func() record.Order {
+		return record.Order{
 			Unit: model.Unit{Group: "fast"}, Epoch: 3,
-			Active:  &model.Activation{Member: model.Member{Name: "a1", Incarnation: 1}, Epoch: 3},
+			Active:  &record.Activation{Member: model.Member{Name: "a1", Incarnation: 1}, Epoch: 3},
 			Standby: []model.Member{{Name: "b1", Incarnation: 1}, member},
-			Failures: []model.Failure{
+			Failures: []record.Failure{
 				{Member: model.Member{Name: "a1", Incarnation: 1}, Epoch: 2, Until: start},
 				{Member: member, Epoch: 1, Until: start.Add(-time.Hour)},
 			},
@@ -64,7 +64,7 @@ func TestMakeChangesNothingItIsGiven(t *testing.T) {
 		Facts: planner.Facts{Members: []planner.MemberFacts{
 			{Member: member, State: model.Up}, {Member: model.Member{Name: "a1", Incarnation: 1}, State: model.Dead},
 		}},
-		Orders: []model.Order{order()},
+		Orders: []record.Order{order()},
 	}
 	p := planner.Make(modelSpec, v, start)
 	if a := p.Orders[0].Active; a == nil || a.Member != member || a.Epoch != 4 {
@@ -116,7 +116,7 @@ func TestManyFailingUnitsAreRetriedAtABoundedRate(t *testing.T) {
 			if c.Order.Active == nil {
 				continue
 			}
-			p.Report(model.Report{Member: member, Instance: model.Instance{Unit: c.Order.Unit, App: "x"}, Phase: model.Failed, Role: app.Active, Epoch: c.Order.Epoch})
+			p.Report(record.Report{Member: member, Instance: model.Instance{Unit: c.Order.Unit, App: "x"}, Phase: record.Failed, Role: app.Active, Epoch: c.Order.Epoch})
 			if c.Order.Epoch > 1 {
 				retries++
 				retried[c.Order.Unit] = true

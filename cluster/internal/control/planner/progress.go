@@ -7,13 +7,14 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // A progress reads how far the instances of one unit have followed an order. It sees no other unit, and changes nothing.
 type progress struct {
 	of  *unit
-	by  *model.Order
+	by  *record.Order
 	who *census
 }
 
@@ -21,10 +22,10 @@ type progress struct {
 func (u *unit) stored(who *census) progress { return progress{u, &u.order, who} }
 
 // running says whether every application runs as active under exactly this activation.
-func (p progress) running(a *model.Activation) bool {
+func (p progress) running(a *record.Activation) bool {
 	for _, name := range p.works(p.of.runOf(a)) {
 		r := p.of.latest(a.Member, name)
-		if r == nil || r.Epoch != a.Epoch || r.Phase != model.Running || r.Role != app.Active {
+		if r == nil || r.Epoch != a.Epoch || r.Phase != record.Running || r.Role != app.Active {
 			return false
 		}
 	}
@@ -32,13 +33,13 @@ func (p progress) running(a *model.Activation) bool {
 }
 
 // quit returns the report of the first application that had the activation and has ended.
-func (p progress) quit(a *model.Activation) (model.Report, bool) {
+func (p progress) quit(a *record.Activation) (record.Report, bool) {
 	for _, name := range p.works(p.of.runOf(a)) {
 		if r, ok := p.of.report(a.Member, name, a.Epoch); ok && r.Phase.Over() {
 			return r, true
 		}
 	}
-	return model.Report{}, false
+	return record.Report{}, false
 }
 
 // holder is the name of the member that is active, or was so last.
@@ -59,7 +60,7 @@ func (p progress) works(applications []string) []string {
 
 // ready says whether every standby application runs at member. One that is told to start anew does when it has done that.
 func (p progress) ready(member model.Member) bool {
-	return p.standsBy(member, p.by.Renewal == model.Renewal{Member: member, Definition: p.of.rules.Definition})
+	return p.standsBy(member, p.by.Renewal == record.Renewal{Member: member, Definition: p.of.rules.Definition})
 }
 
 // standsBy says the same of any definition, or only of the present one. By a former one, a standby may lack applications that have come to
@@ -71,7 +72,7 @@ func (p progress) standsBy(member model.Member, present bool) bool {
 	}
 	for _, name := range p.works(p.of.rules.Standby) {
 		r, ok := p.of.report(member, name, 0)
-		if ok && (r.Phase != model.Running || r.Role != app.Standby) || !ok && !former {
+		if ok && (r.Phase != record.Running || r.Role != app.Standby) || !ok && !former {
 			return false
 		}
 	}
@@ -79,24 +80,24 @@ func (p progress) standsBy(member model.Member, present bool) bool {
 }
 
 // failed returns the report of the first application that failed at member under epoch or later.
-func (p progress) failed(member model.Member, epoch uint64) (model.Report, bool) {
+func (p progress) failed(member model.Member, epoch uint64) (record.Report, bool) {
 	for _, name := range p.works(p.of.rules.Run) {
-		if r, ok := p.of.report(member, name, epoch); ok && r.Phase == model.Failed {
+		if r, ok := p.of.report(member, name, epoch); ok && r.Phase == record.Failed {
 			return r, true
 		}
 	}
-	return model.Report{}, false
+	return record.Report{}, false
 }
 
 // handover collects what the applications of an activation left for the next. One that never came to run leaves what it was given.
-func (p progress) handover(a *model.Activation) map[string][]byte {
+func (p progress) handover(a *record.Activation) map[string][]byte {
 	var left map[string][]byte
 	for _, name := range p.works(p.of.runOf(a)) {
 		var state []byte
 		switch r, ok := p.of.report(a.Member, name, a.Epoch); {
 		case ok && r.HandoverUnused && r.Epoch == a.Epoch:
 			state = a.Handover[name]
-		case ok && r.Phase == model.Quiesced:
+		case ok && r.Phase == record.Quiesced:
 			state = r.Handover
 		}
 		if len(state) > 0 {
@@ -110,8 +111,8 @@ func (p progress) handover(a *model.Activation) map[string][]byte {
 }
 
 // released returns an activation that is taken back after a fault. It keeps its handover if its start has failed.
-func (p progress) released(a *model.Activation) *model.Activation {
-	if slices.ContainsFunc(p.of.reports, func(r model.Report) bool { return r.HandoverUnused && r.Member == a.Member && r.Epoch == a.Epoch }) {
+func (p progress) released(a *record.Activation) *record.Activation {
+	if slices.ContainsFunc(p.of.reports, func(r record.Report) bool { return r.HandoverUnused && r.Member == a.Member && r.Epoch == a.Epoch }) {
 		return a
 	}
 	return bare(a)
@@ -122,31 +123,31 @@ func (p progress) isCurrent(member model.Member) bool { return p.standsBy(member
 
 // failedStandby returns the report of an application that failed at member under the group's present epoch. A later
 // failure there cannot be told from it until the member was told to be absent and has said so.
-func (p progress) failedStandby(member model.Member) (model.Report, bool) {
+func (p progress) failedStandby(member model.Member) (record.Report, bool) {
 	return p.failed(member, p.by.Epoch)
 }
 
 // neverRan says whether an application of an activation has not come past its first start.
-func (p progress) neverRan(a *model.Activation) bool {
+func (p progress) neverRan(a *record.Activation) bool {
 	return slices.ContainsFunc(p.works(p.of.runOf(a)), func(name string) bool {
 		r, answered := p.of.report(a.Member, name, a.Epoch)
-		return !answered || r.Phase == model.Starting && r.Err == ""
+		return !answered || r.Phase == record.Starting && r.Err == ""
 	})
 }
 
 // chosen says whether a Rebalance is to move the unit. Where it goes may have to stand by first.
 func (p progress) chosen() bool { return p.by.MoveTo != (model.Member{}) }
 
-func (p progress) maintenance() model.Maintenance {
+func (p progress) maintenance() record.Maintenance {
 	if p.by.Maintenance == nil {
-		return model.Maintenance{}
+		return record.Maintenance{}
 	}
 	return *p.by.Maintenance
 }
 
 func (p progress) unguarded() string { return p.maintenance().Unguarded }
 
-func (p progress) confirmed(a *model.Activation) bool {
+func (p progress) confirmed(a *record.Activation) bool {
 	return a.Epoch <= p.by.Stopped[a.Member.Name].Epoch
 }
 
@@ -174,7 +175,7 @@ func (p progress) reserves() []selection.Reserve {
 // failedMembers are the processes at which an application has failed in the present epoch.
 func (p progress) failedMembers() (members []model.Member) {
 	for i := range p.of.reports {
-		if r := &p.of.reports[i]; r.Phase == model.Failed {
+		if r := &p.of.reports[i]; r.Phase == record.Failed {
 			if _, failed := p.failedStandby(r.Member); failed {
 				members = append(members, r.Member)
 			}
@@ -188,7 +189,7 @@ func (p progress) settled() bool { return p.phase() == held && p.running(p.by.Ac
 
 // ended says whether every application has reported that it acts no more under the activation. A report of a lower epoch
 // says nothing: that instance may have yet to receive its order.
-func (p progress) ended(a *model.Activation) bool {
+func (p progress) ended(a *record.Activation) bool {
 	for _, name := range p.works(p.of.runOf(a)) {
 		if !p.mayHaveStarted(a, name) {
 			continue
@@ -201,7 +202,7 @@ func (p progress) ended(a *model.Activation) bool {
 }
 
 // last is the activation that acts, or did so last; nil after a stop.
-func (p progress) last() *model.Activation { return cmp.Or(p.by.Active, p.by.Previous) }
+func (p progress) last() *record.Activation { return cmp.Or(p.by.Active, p.by.Previous) }
 
 // unstarted says whether the unit has an active that has not come past its first start.
 func (p progress) unstarted() bool { return p.by.Active != nil && p.neverRan(p.by.Active) }

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
-
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -27,8 +27,8 @@ func stepsTellEveryChange(_ *spec.Spec, v planner.View, _ time.Time, p planner.W
 		}
 	}
 	for _, o := range p.Orders {
-		was := model.Order{Unit: o.Unit}
-		if i := slices.IndexFunc(v.Orders, func(old model.Order) bool { return old.Unit == o.Unit }); i >= 0 {
+		was := record.Order{Unit: o.Unit}
+		if i := slices.IndexFunc(v.Orders, func(old record.Order) bool { return old.Unit == o.Unit }); i >= 0 {
 			was = v.Orders[i]
 		}
 		if changed := !reflect.DeepEqual(was, o); changed != told[o.Unit] {
@@ -41,9 +41,9 @@ func stepsTellEveryChange(_ *spec.Spec, v planner.View, _ time.Time, p planner.W
 // planningAgainChangesNothing allows some more plans to units that wait for each other's room or renewal, for each has one change in a
 // plan, and to wishes, which end once the orders are stored.
 func planningAgainChangesNothing(s *spec.Spec, v planner.View, now time.Time, p planner.Whole) error {
-	outdated := func(r model.Report) bool { return r.Role == app.Active && r.Definition != "" }
+	outdated := func(r record.Report) bool { return r.Role == app.Active && r.Definition != "" }
 	units := s.Units()
-	former := func(o model.Order) bool { // what it holds is free once its next order is stored
+	former := func(o record.Order) bool { // what it holds is free once its next order is stored
 		u, has := units.Find(o.Unit)
 		a := cmp.Or(o.Active, o.Previous)
 		return !has || a != nil && a.Definition != u.Definition
@@ -117,8 +117,8 @@ func epochsOnlyRise(_ *spec.Spec, v planner.View, _ time.Time, p planner.Whole) 
 		}
 	}
 	for _, o := range p.Orders {
-		was := model.Order{}
-		if i := slices.IndexFunc(v.Orders, func(old model.Order) bool { return old.Unit == o.Unit }); i >= 0 {
+		was := record.Order{}
+		if i := slices.IndexFunc(v.Orders, func(old record.Order) bool { return old.Unit == o.Unit }); i >= 0 {
 			was = v.Orders[i]
 		}
 		switch {
@@ -139,7 +139,7 @@ func ordersSurviveStorage(_ *spec.Spec, _ planner.View, _ time.Time, p planner.W
 		if err != nil {
 			return err
 		}
-		var back model.Order
+		var back record.Order
 		if err := json.Unmarshal(text, &back); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -295,7 +296,7 @@ func boundSeat(u *selection.Unit, r *rules, asked pacing.Asked) (seat int, isBou
 
 // countsFor returns the member to whose load a unit with an active adds: the one that it moves to, or else its holder. The loss of the holder
 // ends a move, since the failover chooses anew.
-func countsFor(o *model.Order, isHolderGone bool) model.Member {
+func countsFor(o *record.Order, isHolderGone bool) model.Member {
 	if isHolderGone {
 		return o.Active.Member
 	}
@@ -314,9 +315,9 @@ func (c *census) isStopping(u *unit) bool {
 		if r.Member != last.Member || r.Epoch < last.Epoch {
 			continue
 		}
-		acts := r.Phase == model.Starting || r.Phase == model.Running || r.Phase == model.Quiescing
+		acts := r.Phase == record.Starting || r.Phase == record.Running || r.Phase == record.Quiescing
 		isOrderLate := acts && r.Role == app.Active && ph == ending
-		if r.Phase == model.Stopping || isOrderLate {
+		if r.Phase == record.Stopping || isOrderLate {
 			return !c.gone(last.Member) && !c.stopFailedAt(u, &u.order, last.Member)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -102,7 +103,7 @@ func (t *turn) movableAt() time.Time { return t.since(t.runs()).Add(t.rules.Reba
 
 // inRollout reports whether a move would start the unit by a definition that the rollout has yet to prove there.
 func (p progress) inRollout() bool {
-	return p.of.isOutdated() || p.who.runsFormer(p.of) || p.by.Trial != (model.Trial{})
+	return p.of.isOutdated() || p.who.runsFormer(p.of) || p.by.Trial != (record.Trial{})
 }
 
 // noteMobility asks for another search if a turn may have changed its result. It returns when time alone may do so.

@@ -3,8 +3,9 @@ package planner
 import (
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/placement"
 )
 
 // Standbys are spread after the actives, whose moves change them. The new standby takes the place of the old one in the order, and the
@@ -18,14 +19,14 @@ type standbyBalance struct {
 	*balance
 	places    []int // by seat; -1: it can have none
 	held      [][]*unit
-	shifters  map[placement.Shift]*unit
+	shifters  map[ranking.Shift]*unit
 	replacing int      // units whose new standby is not usable yet
 	shifted   int      // units of which the wish has moved a standby
 	refused   []string // units whose new standby has failed
 }
 
 func (b *balance) standbys() *standbyBalance {
-	s := &standbyBalance{balance: b, places: b.emptyCounts(), held: make([][]*unit, len(b.roster.Seats)), shifters: map[placement.Shift]*unit{}}
+	s := &standbyBalance{balance: b, places: b.emptyCounts(), held: make([][]*unit, len(b.roster.Seats)), shifters: map[ranking.Shift]*unit{}}
 	for _, u := range b.units {
 		covered := b.covers(u)
 		for _, member := range u.order.Standby[:min(len(u.order.Standby), u.rules.Standbys)] {
@@ -44,7 +45,7 @@ func (b *balance) standbys() *standbyBalance {
 		switch t := b.Planner.inspect(u); {
 		case t.replacesStandby():
 			s.replacing++
-		case slices.ContainsFunc(u.order.Failures, func(f model.Failure) bool { return !f.Lost && !f.Active && f.Epoch == u.order.Epoch }):
+		case slices.ContainsFunc(u.order.Failures, func(f record.Failure) bool { return !f.Lost && !f.Active && f.Epoch == u.order.Epoch }):
 			s.refused = append(s.refused, u.name.String())
 		default:
 			s.shifted++
@@ -76,7 +77,7 @@ func (s *standbyBalance) next() bool {
 // edge reports whether a standby can move between two seats. It picks the unit that best spreads the standbys of its active's member,
 // so that the loss of that member is shared too.
 func (s *standbyBalance) edge(from, to int) bool {
-	key := placement.Shift{From: from, To: to}
+	key := ranking.Shift{From: from, To: to}
 	if u, known := s.shifters[key]; known {
 		return u != nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -76,7 +77,7 @@ func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 		s = s.With(workers)
 		names := slices.Sorted(maps.Keys(s.Members))
 		for _, lost := range names {
-			w := &world{spec: s, now: start, orders: map[model.Unit]model.Order{}}
+			w := &world{spec: s, now: start, orders: map[model.Unit]record.Order{}}
 			for _, name := range names {
 				w.member(t, []string{name + "/1"})
 			}
@@ -116,7 +117,7 @@ func TestEveryExampleOfTheReferenceLosesAMember(t *testing.T) {
 func (w *world) alarms() []model.Alarm { return planner.Make(w.spec, w.view(), w.now).Alarms }
 
 // afterLoss says what is wrong with a unit after the loss of a member.
-func afterLoss(s *spec.Spec, u spec.Unit, lost string, was, is model.Order) string {
+func afterLoss(s *spec.Spec, u spec.Unit, lost string, was, is record.Order) string {
 	g, _ := s.Group(u.Group)
 	waits := g.Pinned || u.Manual || u.Exclusive && g.Copies == len(s.Members)
 	switch {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -39,7 +40,7 @@ func (c *census) advisedDelay(u *unit) time.Duration {
 
 // releaseOf is how long after its lease an activation may hold something that outlives a kill. An earlier release of gendac has not noted that.
 // A service that was left in maintenance is adopted, and not released.
-func (c *census) releaseOf(u *unit, o *model.Order, a *model.Activation) time.Duration {
+func (c *census) releaseOf(u *unit, o *record.Order, a *record.Activation) time.Duration {
 	if o.Maintenance != nil && o.Maintenance.Unguarded == a.Member.Name {
 		return 0
 	}
@@ -55,7 +56,7 @@ func (c *census) releaseBy(r *rules) time.Duration {
 }
 
 // nextRelease is that time for the activation after last. A standby takes over by the definition that it has.
-func (c *census) nextRelease(u *unit, member model.Member, last *model.Activation) time.Duration {
+func (c *census) nextRelease(u *unit, member model.Member, last *record.Activation) time.Duration {
 	release := c.releaseBy(u.rules)
 	if last != nil && last.Release > release && u.standsByFormer(member) {
 		return last.Release
@@ -64,7 +65,7 @@ func (c *census) nextRelease(u *unit, member model.Member, last *model.Activatio
 }
 
 // seenStopped says whether a later process of an activation's member has probed all that could outlive the activation, and found it stopped.
-func (c *census) seenStopped(u *unit, a *model.Activation) bool {
+func (c *census) seenStopped(u *unit, a *record.Activation) bool {
 	latest := c.up(a.Member.Name)
 	if latest == (model.Member{}) || latest == a.Member || u.startedOtherwise(a) {
 		return false
@@ -79,7 +80,7 @@ func (c *census) seenStopped(u *unit, a *model.Activation) bool {
 func (p *Planner) Release(f Fence) (longest time.Duration) {
 	for i := p.fencing.from(0); i >= 0; i = p.fencing.from(i + 1) {
 		u := p.units[i]
-		for _, a := range []*model.Activation{u.order.Active, u.order.Previous} {
+		for _, a := range []*record.Activation{u.order.Active, u.order.Previous} {
 			if a != nil && u.name.Group == f.Group && a.Member == f.Member {
 				longest = max(longest, p.releaseOf(u, &u.order, a))
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -29,7 +30,7 @@ func (u *unit) isOutdated() bool {
 	}
 	return slices.ContainsFunc(u.runOf(a), func(name string) bool {
 		r := u.latest(a.Member, name)
-		return r != nil && r.Epoch == a.Epoch && r.Phase == model.Running && r.Role == app.Active && u.differs(r.Definition)
+		return r != nil && r.Epoch == a.Epoch && r.Phase == record.Running && r.Role == app.Active && u.differs(r.Definition)
 	})
 }
 
@@ -44,8 +45,8 @@ func (p progress) isUnderway() bool {
 }
 
 // refutation is how the present definition has failed in the unit, if it has and does not run there all the same.
-func (p progress) refutation() (f model.Failure, refuted bool) {
-	i := slices.IndexFunc(p.by.Failures, func(f model.Failure) bool { return f.Definition == p.of.rules.Definition })
+func (p progress) refutation() (f record.Failure, refuted bool) {
+	i := slices.IndexFunc(p.by.Failures, func(f record.Failure) bool { return f.Definition == p.of.rules.Definition })
 	if i < 0 || !p.isUnderway() && (!p.of.isOutdated() || slices.ContainsFunc(p.by.Standby, p.isCurrent)) {
 		return f, false
 	}

@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -12,14 +13,14 @@ import (
 
 // isRenewed says whether a standby is told to start by the present definition.
 func (u *unit) isRenewed(member model.Member) bool {
-	return u.order.Renewal == model.Renewal{Member: member, Definition: u.rules.Definition}
+	return u.order.Renewal == record.Renewal{Member: member, Definition: u.rules.Definition}
 }
 
 // renewStandby has a standby start by the changed definition if it is the unit's turn, and else notes whether it could.
 func (t *turn) renewStandby() {
 	member, may := t.agedStandby()
 	if may && t.rearms {
-		t.order.Renewal, may = model.Renewal{Member: member, Definition: t.rules.Definition}, false
+		t.order.Renewal, may = record.Renewal{Member: member, Definition: t.rules.Definition}, false
 		t.step("renew standby "+member.String(), "its definition has changed")
 	}
 	t.out.aging = may

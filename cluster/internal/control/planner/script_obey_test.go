@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -51,8 +52,8 @@ func (w *world) carryOut(only []string, handover string) string {
 					continue
 				}
 				w.define(&r, u)
-				if had, ok := w.last(r.Member, r.Instance); ok && reflect.DeepEqual(had, r) || !ok && r.Phase == model.Idle ||
-					had.Phase == model.Completed && had.Epoch == r.Epoch { // it says no more
+				if had, ok := w.last(r.Member, r.Instance); ok && reflect.DeepEqual(had, r) || !ok && r.Phase == record.Idle ||
+					had.Phase == record.Completed && had.Epoch == r.Epoch { // it says no more
 					continue
 				}
 				w.report(r)

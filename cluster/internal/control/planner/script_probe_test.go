@@ -6,19 +6,19 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // parseProbe reads a word of a report that concerns its service: found=standby, and after that at=7, survey=1, follows=1, floor=5, sync=1:b1,
 // database=x, refuses=why, unclean=why, unwritable, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
-func parseProbe(t *testing.T, r *model.Report, key, value string) {
+func parseProbe(t *testing.T, r *record.Report, key, value string) {
 	t.Helper()
 	n, _ := strconv.ParseUint(value, 10, 64)
 	switch p := r.Probe; key {
 	case "maintenance":
 		r.Maintenance = uint64(start.UnixMilli()) + n
 	case "found":
-		r.Probe = &model.Probe{Role: app.Found(value)}
+		r.Probe = &record.Probe{Role: app.Found(value)}
 	case "at":
 		p.Position, p.HasPosition = n, true
 	case "database":

@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/cluster/model"
-
 	"github.com/cockroachdb/datadriven"
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -49,7 +49,7 @@ func TestScripts(t *testing.T) {
 	steps := seen{}
 	for _, path := range paths {
 		t.Run(strings.TrimSuffix(filepath.Base(path), ".txt"), func(t *testing.T) {
-			w := &world{now: start, orders: map[model.Unit]model.Order{}, seen: steps, phases: map[model.Unit]string{}}
+			w := &world{now: start, orders: map[model.Unit]record.Order{}, seen: steps, phases: map[model.Unit]string{}}
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string { return w.command(t, d) })
 		})
 	}
@@ -64,8 +64,8 @@ type world struct {
 	spec          *spec.Spec
 	now           time.Time
 	members       []planner.MemberFacts
-	reports       []model.Report
-	orders        map[model.Unit]model.Order
+	reports       []record.Report
+	orders        map[model.Unit]record.Order
 	unknownSafeAt time.Time
 	epochsAbove   uint64
 	stages        map[model.Unit][]planner.Stage
@@ -100,7 +100,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 			return err.Error() + "\n"
 		}
 		w.phases, w.former, w.applies = map[model.Unit]string{}, nil, 0
-		w.spec, w.steady, w.stages, w.orders, w.reports = s, nil, nil, map[model.Unit]model.Order{}, nil
+		w.spec, w.steady, w.stages, w.orders, w.reports = s, nil, nil, map[model.Unit]record.Order{}, nil
 	case "version": // all members have another specification, and what runs goes on
 		s, err := parseScript(d.Input)
 		if err != nil {
@@ -208,12 +208,12 @@ func (w *world) member(t *testing.T, words []string) {
 			for _, name := range strings.Split(value, ",") {
 				apps[name] = nil
 			}
-			m.Program = model.NewProgram(apps, true)
+			m.Program = record.NewProgram(apps, true)
 		case "build":
-			m.Program = &model.Program{Version: value, More: true}
+			m.Program = &record.Program{Version: value, More: true}
 		case "guards":
 			parts := strings.Split(value, ",")
-			m.Program = &model.Program{Commands: true, GuardDir: model.GuardDir{Path: parts[0], Machine: parts[1], Boot: parts[2]}}
+			m.Program = &record.Program{Commands: true, GuardDir: record.GuardDir{Path: parts[0], Machine: parts[1], Boot: parts[2]}}
 		case "unlisted":
 			return
 		default:
@@ -228,8 +228,8 @@ func (w *world) member(t *testing.T, words []string) {
 	w.members = append(w.members, m)
 }
 
-func (w *world) report(r model.Report) {
-	w.reports = slices.DeleteFunc(w.reports, func(old model.Report) bool {
+func (w *world) report(r record.Report) {
+	w.reports = slices.DeleteFunc(w.reports, func(old record.Report) bool {
 		return old.Member == r.Member && old.Instance == r.Instance
 	})
 	w.reports = append(w.reports, r)
@@ -264,13 +264,13 @@ func (w *world) plan(t rapid.TB) planner.Whole {
 		w.seen.note(w.phases, p, w.members)
 	}
 	was := w.orders
-	w.orders = map[model.Unit]model.Order{}
+	w.orders = map[model.Unit]record.Order{}
 	for _, o := range p.Orders {
 		w.orders[o.Unit] = o
 	}
 	for name := range was {
 		if _, still := w.orders[name]; !still {
-			w.steady.Order(model.Order{Unit: name})
+			w.steady.Order(record.Order{Unit: name})
 		}
 	}
 	w.epochsErased = max(w.epochsErased, p.EpochsErased)
@@ -386,31 +386,31 @@ func (w *world) planSteadily(t rapid.TB, v planner.View, want planner.Whole) {
 	}
 }
 
-func (w *world) last(member model.Member, instance model.Instance) (model.Report, bool) {
-	i := slices.IndexFunc(w.reports, func(r model.Report) bool { return r.Member == member && r.Instance == instance })
+func (w *world) last(member model.Member, instance model.Instance) (record.Report, bool) {
+	i := slices.IndexFunc(w.reports, func(r record.Report) bool { return r.Member == member && r.Instance == instance })
 	if i < 0 {
-		return model.Report{}, false
+		return record.Report{}, false
 	}
 	return w.reports[i], true
 }
 
 // obedient returns what the instances of a unit at member report when they have carried out the order.
-func obedient(u spec.Unit, o model.Order, member model.Member, handover []byte) []model.Report {
-	var reports []model.Report
+func obedient(u spec.Unit, o record.Order, member model.Member, handover []byte) []record.Report {
+	var reports []record.Report
 	for _, name := range running(u, o) {
-		r := model.Report{Member: member, Instance: model.Instance{Unit: u.Name, App: name}, Phase: model.Idle, Epoch: o.Epoch}
+		r := record.Report{Member: member, Instance: model.Instance{Unit: u.Name, App: name}, Phase: record.Idle, Epoch: o.Epoch}
 		switch {
 		case slices.Contains(o.Completed, name):
 		case o.Active != nil && o.Active.Member == member && len(o.Active.Apps) > 0 && !slices.Contains(o.Active.Apps, name): // it came to the unit since
 		case o.Active != nil && o.Active.Member == member && o.Quiesce:
-			r.Phase, r.Role = model.Quiesced, app.Active
+			r.Phase, r.Role = record.Quiesced, app.Active
 			if len(handover) > 0 {
 				r.Handover = handover
 			}
 		case o.Active != nil && o.Active.Member == member && slices.Contains(o.Active.Apps, name):
-			r.Phase, r.Role = model.Running, app.Active
+			r.Phase, r.Role = record.Running, app.Active
 		case slices.Contains(o.Standby, member) && slices.Contains(u.Standby, name):
-			r.Phase = model.Running
+			r.Phase = record.Running
 		}
 		reports = append(reports, r)
 	}
@@ -451,7 +451,7 @@ func printWishes(out *strings.Builder, wishes []model.Wish) {
 	}
 }
 
-func show(o model.Order) string {
+func show(o record.Order) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "= %s: ", o.Unit)
 	if o.Active == nil {
@@ -496,7 +496,7 @@ func show(o model.Order) string {
 	return out.String() + "\n"
 }
 
-func showReport(r model.Report) string {
+func showReport(r record.Report) string {
 	line := fmt.Sprintf("%v %s %s %v epoch=%d", r.Member, r.Instance, r.Phase, r.Role, r.Epoch)
 	if len(r.Handover) > 0 {
 		line += " handover=" + string(r.Handover)
@@ -507,9 +507,9 @@ func showReport(r model.Report) string {
 	return line + "\n"
 }
 
-func parseReport(t *testing.T, words []string) model.Report {
+func parseReport(t *testing.T, words []string) record.Report {
 	t.Helper()
-	r := model.Report{Member: parseMember(t, words[0])}
+	r := record.Report{Member: parseMember(t, words[0])}
 	if err := errors.Join(r.Instance.UnmarshalText([]byte(words[1])), r.Phase.UnmarshalText([]byte(words[2]))); err != nil {
 		t.Fatal(err)
 	}

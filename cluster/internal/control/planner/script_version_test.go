@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -79,9 +80,9 @@ type place struct {
 }
 
 // running are the applications that a member may run of a unit: what was activated stays until it ends.
-func running(u spec.Unit, o model.Order) []string {
+func running(u spec.Unit, o record.Order) []string {
 	names := u.Run
-	for _, a := range []*model.Activation{o.Active, o.Previous} {
+	for _, a := range []*record.Activation{o.Active, o.Previous} {
 		if a == nil {
 			continue
 		}
@@ -96,13 +97,13 @@ func running(u spec.Unit, o model.Order) []string {
 
 // define completes the report of an instance that has done what it was ordered: what runs goes on by the definition that it has, also when
 // it takes over, until it is told to start anew.
-func (w *world) define(r *model.Report, u spec.Unit) {
+func (w *world) define(r *record.Report, u spec.Unit) {
 	at := place{r.Member, r.Instance}
 	was, known := w.last(r.Member, r.Instance)
-	renewed := w.orders[u.Name].Renewal == model.Renewal{Member: r.Member, Definition: u.Definition}
-	goesOn := known && was.Phase == model.Running && (was.Role == app.Active && was.Epoch == r.Epoch || was.Role == app.Standby && !renewed)
+	renewed := w.orders[u.Name].Renewal == record.Renewal{Member: r.Member, Definition: u.Definition}
+	goesOn := known && was.Phase == record.Running && (was.Role == app.Active && was.Epoch == r.Epoch || was.Role == app.Standby && !renewed)
 	switch {
-	case r.Phase != model.Running:
+	case r.Phase != record.Running:
 	case goesOn:
 		if r.Role == app.Standby || w.runs[at] != u.Definition {
 			r.Definition = w.runs[at]
@@ -121,15 +122,15 @@ func (w *world) define(r *model.Report, u spec.Unit) {
 // said of applications that the unit has not.
 func (w *world) standsByFormer(u spec.Unit, member model.Member) bool {
 	o := w.orders[u.Name]
-	former := slices.ContainsFunc(w.reports, func(r model.Report) bool {
-		return r.Member == member && r.Instance.Unit == u.Name && r.Phase == model.Running && r.Role == app.Standby && r.Definition != u.Definition
+	former := slices.ContainsFunc(w.reports, func(r record.Report) bool {
+		return r.Member == member && r.Instance.Unit == u.Name && r.Phase == record.Running && r.Role == app.Standby && r.Definition != u.Definition
 	})
-	if former && slices.Contains(o.Standby, member) && o.Renewal != (model.Renewal{Member: member, Definition: u.Definition}) {
+	if former && slices.Contains(o.Standby, member) && o.Renewal != (record.Renewal{Member: member, Definition: u.Definition}) {
 		return true
 	}
 	for _, r := range slices.Clone(w.reports) {
 		if r.Member == member && r.Instance.Unit == u.Name && r.Role == app.Standby && !slices.Contains(running(u, o), r.Instance.App) {
-			w.report(model.Report{Member: member, Instance: r.Instance})
+			w.report(record.Report{Member: member, Instance: r.Instance})
 		}
 	}
 	return false

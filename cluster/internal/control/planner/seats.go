@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -96,7 +97,7 @@ func (p *Planner) setAside(u *unit) (restore func()) {
 }
 
 // register notes which members an order of a unit names, so that what happens to them touches the unit.
-func (p *Planner) register(u *unit, o *model.Order, in bool) {
+func (p *Planner) register(u *unit, o *record.Order, in bool) {
 	for name := range names(o) {
 		s := p.roster.Seat(name)
 		if s == nil {
@@ -127,8 +128,8 @@ func (p *situation) unitsAt(name string) iter.Seq[*unit] {
 }
 
 // release touches the units that wait before their first start if the former order of a unit had the only active place of a member.
-func (p *Planner) release(was *model.Order) {
-	for _, a := range []*model.Activation{was.Active, was.Previous} {
+func (p *Planner) release(was *record.Order) {
+	for _, a := range []*record.Activation{was.Active, was.Previous} {
 		if a != nil && p.roster.LoadOf(a.Member).Actives == 0 {
 			p.touched.add(p.settlers)
 		}
@@ -158,9 +159,9 @@ func (p *Planner) note(news []bool, member model.Member) {
 }
 
 // names yields the members that an order names, some of them more than once.
-func names(o *model.Order) iter.Seq[string] {
+func names(o *record.Order) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for _, a := range []*model.Activation{o.Active, o.Previous} {
+		for _, a := range []*record.Activation{o.Active, o.Previous} {
 			if a != nil && !yield(a.Member.Name) {
 				return
 			}

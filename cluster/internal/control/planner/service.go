@@ -12,11 +12,12 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // A position says something only within one history. So the order of a unit with probes keeps whose data is of the history of its latest
-// active, and how far that had come: see model.Service. Positions themselves are in the reports, and are copied only when the active ends.
+// active, and how far that had come: see record.Service. Positions themselves are in the reports, and are copied only when the active ends.
 
 // copies gathers what the probes of one unit say for package promotion, and asks it. It only reads.
 type copies struct {
@@ -26,21 +27,21 @@ type copies struct {
 }
 
 // service is what the order remembers. Change it by keepService alone, and never its lists in place.
-func (cs *copies) service() model.Service {
+func (cs *copies) service() record.Service {
 	if cs.by.Service == nil {
-		return model.Service{}
+		return record.Service{}
 	}
 	return *cs.by.Service
 }
 
 // keepService takes a step, if anything has changed.
-func (t *turn) keepService(s model.Service, what, why string) {
+func (t *turn) keepService(s record.Service, what, why string) {
 	if t.setService(s) {
 		t.step(what, why)
 	}
 }
 
-func (t *turn) setService(s model.Service) (changed bool) {
+func (t *turn) setService(s record.Service) (changed bool) {
 	s.Followers, s.Strays, s.Unseen = orNil(s.Followers), orNil(s.Strays), orNil(s.Unseen)
 	if len(s.Marks) == 0 {
 		s.Marks = nil
@@ -48,7 +49,7 @@ func (t *turn) setService(s model.Service) (changed bool) {
 	if reflect.DeepEqual(s, t.service()) {
 		return false
 	}
-	if t.order.Service = &s; reflect.DeepEqual(s, model.Service{}) {
+	if t.order.Service = &s; reflect.DeepEqual(s, record.Service{}) {
 		t.order.Service = nil
 	}
 	return true
@@ -70,7 +71,7 @@ func (cs *copies) probed() []string {
 }
 
 // probe returns the latest of an application at a member. Without one its role is not known.
-func (u *unit) probe(member model.Member, application string) *model.Probe {
+func (u *unit) probe(member model.Member, application string) *record.Probe {
 	for i := range u.reports {
 		if r := &u.reports[i]; r.Probe != nil && r.Member == member && r.Instance.App == application {
 			return r.Probe
@@ -79,15 +80,15 @@ func (u *unit) probe(member model.Member, application string) *model.Probe {
 	return &unprobed
 }
 
-var unprobed = model.Probe{Stale: true, Reason: "no probe has answered yet"}
+var unprobed = record.Probe{Stale: true, Reason: "no probe has answered yet"}
 
 // onlyProbes says whether a report is of a candidate that has no instance.
-func onlyProbes(r *model.Report) bool {
-	return r.Probe != nil && r.Phase == model.Idle && r.Epoch == 0 && r.Err == ""
+func onlyProbes(r *record.Report) bool {
+	return r.Probe != nil && r.Phase == record.Idle && r.Epoch == 0 && r.Err == ""
 }
 
 // mark is what a successor must have of an application by now.
-func (cs *copies) mark(application string) model.Mark {
+func (cs *copies) mark(application string) record.Mark {
 	m, last := cs.service().Marks[application], cs.last()
 	if last == nil {
 		return m
@@ -95,9 +96,9 @@ func (cs *copies) mark(application string) model.Mark {
 	return promotion.Advance(m, cs.activeOf(last, application))
 }
 
-func (cs *copies) activeOf(a *model.Activation, application string) promotion.Active {
+func (cs *copies) activeOf(a *record.Activation, application string) promotion.Active {
 	r, answered := cs.of.report(a.Member, application, a.Epoch)
-	quiesced := answered && r.Phase == model.Quiesced && r.Err == ""
+	quiesced := answered && r.Phase == record.Quiesced && r.Err == ""
 	return promotion.Active{Member: a.Member.Name, Epoch: a.Epoch, Probe: cs.of.probe(a.Member, application), Quiesced: quiesced}
 }
 
@@ -117,7 +118,7 @@ func (cs *copies) shares(name string) bool {
 func (t *turn) reviewService() {
 	if t.rules.Services == nil {
 		if !t.removed && t.order.Service != nil {
-			t.keepService(model.Service{}, "forget its positions", "no application has a probe or roles")
+			t.keepService(record.Service{}, "forget its positions", "no application has a probe or roles")
 		}
 		return
 	}
@@ -136,7 +137,7 @@ func (t *turn) reviewService() {
 
 // noteMarks stores what a successor must have. It says whether the active has shown the unit's data, as far as that has a name.
 func (t *turn) noteMarks() (confirmed bool) {
-	s, marks, a := t.service(), map[string]model.Mark{}, t.order.Active
+	s, marks, a := t.service(), map[string]record.Mark{}, t.order.Active
 	var texts []string
 	confirmed = true
 	for _, name := range t.probed() {
@@ -145,7 +146,7 @@ func (t *turn) noteMarks() (confirmed bool) {
 			m = promotion.Lapse(t.mark(name), t.unwatchedFollowers(name))
 		}
 		if a != nil {
-			if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == model.Running && r.Role == app.Active {
+			if r, ok := t.report(a.Member, name, a.Epoch); ok && r.Phase == record.Running && r.Role == app.Active {
 				m, observed = promotion.Observe(m, t.activeOf(a, name))
 			}
 		}
@@ -162,11 +163,11 @@ func (t *turn) noteMarks() (confirmed bool) {
 }
 
 // unwatchedFollowers returns the probes of the followers while the last active may write without its member; nil at other times.
-func (cs *copies) unwatchedFollowers(application string) map[string]*model.Probe {
+func (cs *copies) unwatchedFollowers(application string) map[string]*record.Probe {
 	if last := cs.last(); last == nil || cs.unguarded() == "" || !cs.who.gone(last.Member) {
 		return nil
 	}
-	probes := map[string]*model.Probe{}
+	probes := map[string]*record.Probe{}
 	for _, name := range cs.service().Followers {
 		probes[name] = cs.of.probe(cs.who.up(name), application)
 	}
@@ -239,7 +240,7 @@ func (t *turn) noteStrays() {
 }
 
 // noteSuccession begins the history of an activation. Who is ahead of its member, or may be, has to follow it before it counts again.
-func (t *turn) noteSuccession(next, last *model.Activation) {
+func (t *turn) noteSuccession(next, last *record.Activation) {
 	if len(t.probed()) == 0 {
 		return
 	}
@@ -266,14 +267,14 @@ func (t *turn) noteSuccession(next, last *model.Activation) {
 		next.Kind, next.From = app.Takeover, crash.Member.Name
 	}
 	if last == nil && crash.Epoch != 0 {
-		next.Why = model.OneLine(crash.App + " has ended on " + crash.Member.Name + ": " + crash.Err)
+		next.Why = record.OneLine(crash.App + " has ended on " + crash.Member.Name + ": " + crash.Err)
 	}
-	s.Holder, s.Marks, s.Survey.For, s.Restart = member.Name, marks, "", model.Crash{}
+	s.Holder, s.Marks, s.Survey.For, s.Restart = member.Name, marks, "", record.Crash{}
 	t.setService(s)
 }
 
 // followersOf returns the members that are known to have nothing that the next active lacks.
-func (cs *copies) followersOf(next model.Member, last *model.Activation) (names []string) {
+func (cs *copies) followersOf(next model.Member, last *record.Activation) (names []string) {
 	if cs.service().Holder == "" || !cs.shares(next.Name) {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -12,7 +13,7 @@ import (
 // each survey, services take the roles that they are told, and a standby that qualifies today catches up. One that does not stays as it is.
 
 // pretendedProbe is the latest probe of an instance, with the role that it has once it says r. A new standby has caught up.
-func (u *unit) pretendedProbe(r *model.Report) *model.Probe {
+func (u *unit) pretendedProbe(r *record.Report) *record.Probe {
 	was := u.probe(r.Member, r.Instance.App)
 	if was == &unprobed {
 		return nil
@@ -20,7 +21,7 @@ func (u *unit) pretendedProbe(r *model.Report) *model.Probe {
 	p := *was
 	before, _ := u.report(r.Member, r.Instance.App, 0)
 	switch {
-	case before.Phase == r.Phase && before.Role == r.Role, r.Phase != model.Running:
+	case before.Phase == r.Phase && before.Role == r.Role, r.Phase != record.Running:
 	case r.Role == app.Active:
 		p.Role, p.Unpromotable = app.FoundActive, false
 	case u.order.Active != nil:
@@ -32,8 +33,8 @@ func (u *unit) pretendedProbe(r *model.Report) *model.Probe {
 }
 
 // caughtUp is the probe of a standby that has all that an active has.
-func caughtUp(active *model.Probe, epoch uint64) model.Probe {
-	return model.Probe{
+func caughtUp(active *record.Probe, epoch uint64) record.Probe {
+	return record.Probe{
 		Role: app.FoundStandby, Follows: epoch, Database: active.Database, History: active.History, Forks: active.Forks,
 		Position: active.Position, HasPosition: active.HasPosition, HasLag: true,
 	}
@@ -51,7 +52,7 @@ func (p *Planner) pretendProbes(u *unit) {
 			continue
 		}
 		found, name := *r.Probe, r.Instance.App
-		acts := r.Phase == model.Running && r.Role == app.Active
+		acts := r.Phase == record.Running && r.Role == app.Active
 		follows := t.settled() && slices.Contains(u.order.Standby, r.Member)
 		switch {
 		case acts:
@@ -70,7 +71,7 @@ func (p *Planner) pretendProbes(u *unit) {
 }
 
 // withConfirmed gives a synchronous standby the position that its active has seen it confirm. Its own last report may be older than that.
-func withConfirmed(found model.Probe, member string, m model.Mark) model.Probe {
+func withConfirmed(found record.Probe, member string, m record.Mark) record.Probe {
 	streams := found.Role == app.FoundStandby && found.HasPosition && !found.Restarted && slices.Contains(m.Sync, member)
 	if streams && found.History == m.Synced.History {
 		found.Position = max(found.Position, m.Synced.Position)
@@ -79,7 +80,7 @@ func withConfirmed(found model.Probe, member string, m model.Mark) model.Probe {
 }
 
 // pretendSynchronous has a synchronous service that has just been activated name its standbys.
-func (cs *copies) pretendSynchronous(found model.Probe, application string) model.Probe {
+func (cs *copies) pretendSynchronous(found record.Probe, application string) record.Probe {
 	m := cs.service().Marks[application]
 	if !m.HasSync || (found.Peak.Epoch == cs.by.Epoch && found.HasSync) {
 		return found

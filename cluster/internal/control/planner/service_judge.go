@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -77,7 +78,7 @@ func (cs *copies) record(application string) promotion.Record {
 	}
 	r.Doubted, r.Copies = cs.doubted(), cs.copiesOf(application)
 	r.Own = cs.of.probe(cs.who.up(s.Holder), application)
-	r.Withheld = slices.ContainsFunc(cs.of.reports, func(report model.Report) bool {
+	r.Withheld = slices.ContainsFunc(cs.of.reports, func(report record.Report) bool {
 		p := report.Probe
 		return p != nil && report.Instance.App == application && p.Unpromotable && !p.Empty
 	})
@@ -204,7 +205,7 @@ func (t *turn) alarmService() {
 }
 
 // uncleanStop describes the first stopped service that may have left something behind.
-func uncleanStop(reports []model.Report) (why string, found bool) {
+func uncleanStop(reports []record.Report) (why string, found bool) {
 	for _, r := range reports {
 		if p := r.Probe; p != nil && p.Unclean && !p.Stale {
 			return r.Instance.App + " has stopped at " + r.Member.Name + ", and may have left something behind: " + p.Reason, true
@@ -246,7 +247,7 @@ func (t *turn) leaveUnwritable() (w wait) {
 		t.raise(NotActive, why)
 		return w
 	}
-	t.avoid(model.Failure{Member: holder, Epoch: t.order.Epoch, Err: why, Active: true, Definition: t.rules.Definition}, why)
+	t.avoid(record.Failure{Member: holder, Epoch: t.order.Epoch, Err: why, Active: true, Definition: t.rules.Definition}, why)
 	return t.quiesce(next, why)
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -21,8 +22,8 @@ func (t *turn) noteCrash() {
 	}
 	for _, name := range t.probed() {
 		if r, answered := t.report(a.Member, name, a.Epoch); answered && r.Crashed {
-			s.Restart = model.Crash{
-				Member: a.Member, Epoch: a.Epoch, App: name, Err: model.OneLine(r.Err),
+			s.Restart = record.Crash{
+				Member: a.Member, Epoch: a.Epoch, App: name, Err: record.OneLine(r.Err),
 				Ran: s.Runs == a.Epoch, Again: a.Kind == app.Restart,
 			}
 			t.keepService(s, "restart it on "+a.Member.String()+" if its data allows", r.Instance.String()+" has ended: "+s.Restart.Err)
@@ -69,13 +70,13 @@ func (t *turn) awaitRestart() wait {
 }
 
 // failedStart returns why a start has failed since the service last ran: as the active, or as a standby that is to tell its position.
-func (cs *copies) failedStart(crash model.Crash) (why string, failed bool) {
+func (cs *copies) failedStart(crash record.Crash) (why string, failed bool) {
 	if !crash.Ran {
 		return crash.Err, crash.Err != ""
 	}
 	r, _ := cs.of.report(crash.Member, crash.App, 0)
 	stands := slices.Contains(cs.by.Standby, crash.Member) && r.Role == app.Standby
-	return model.OneLine(r.Err), stands && r.Err != ""
+	return record.OneLine(r.Err), stands && r.Err != ""
 }
 
 // startTimeout is the longest time that one start of a probed application may take.
@@ -101,9 +102,9 @@ func (t *turn) losslessSuccessor(holder model.Member) (model.Member, bool) {
 	return model.Member{}, false
 }
 
-func (t *turn) giveUpRestart(crash model.Crash, failure, why string) {
+func (t *turn) giveUpRestart(crash record.Crash, failure, why string) {
 	instance := model.Instance{Unit: t.name, App: crash.App}
-	t.avoid(model.Failure{Member: crash.Member, Epoch: crash.Epoch, Instance: instance, Err: failure, Active: true, Definition: t.rules.Definition}, why)
+	t.avoid(record.Failure{Member: crash.Member, Epoch: crash.Epoch, Instance: instance, Err: failure, Active: true, Definition: t.rules.Definition}, why)
 	t.dropRestart(failure)
 	if slices.Contains(t.order.Standby, crash.Member) && !t.choice.FitStandby(crash.Member) { // it was started to tell its position
 		t.dropStandby(crash.Member, t.say.unfit(selection.Standby, crash.Member))
@@ -114,7 +115,7 @@ func (t *turn) giveUpRestart(crash model.Crash, failure, why string) {
 func (t *turn) dropRestart(why string) {
 	s := t.service()
 	member := s.Restart.Member
-	s.Restart = model.Crash{}
+	s.Restart = record.Crash{}
 	t.keepService(s, "restart it on "+member.String()+" no more", why)
 }
 
@@ -128,7 +129,7 @@ func (cs *copies) restartsIntact(member model.Member) bool {
 
 // holdResumption keeps an active that has quiesced from being activated again before its data has been judged. If that is not
 // eligible as it is, the unit goes on as after a crash.
-func (t *turn) holdResumption(a *model.Activation) wait {
+func (t *turn) holdResumption(a *record.Activation) wait {
 	hasData := slices.ContainsFunc(t.probed(), func(name string) bool { return t.mark(name).HasData() })
 	if !hasData || t.forces(a.Member) {
 		return wait{}
@@ -144,21 +145,21 @@ func (t *turn) holdResumption(a *model.Activation) wait {
 }
 
 // giveBackToRestart takes an activation back that has quiesced, and has its member come first again.
-func (t *turn) giveBackToRestart(a *model.Activation, why string) wait {
+func (t *turn) giveBackToRestart(a *record.Activation, why string) wait {
 	s := t.service()
-	s.Restart = model.Crash{Member: a.Member, Epoch: a.Epoch, App: t.probed()[0], Err: model.OneLine(why), Ran: true, Planned: true}
+	s.Restart = record.Crash{Member: a.Member, Epoch: a.Epoch, App: t.probed()[0], Err: record.OneLine(why), Ran: true, Planned: true}
 	t.setService(s)
 	return t.giveBack(a, why)
 }
 
 // stoppedInMaintenance says whether a standby has ended, and is not restarted because its member is in maintenance.
 func (cs *copies) stoppedInMaintenance(member model.Member) bool {
-	return cs.by.Maintenance.Covers(member.Name) && slices.ContainsFunc(cs.of.reports, func(r model.Report) bool { return r.Member == member && r.Crashed })
+	return cs.by.Maintenance.Covers(member.Name) && slices.ContainsFunc(cs.of.reports, func(r record.Report) bool { return r.Member == member && r.Crashed })
 }
 
 // foundStopped says whether the probes at the member of the last activation show that its services have left their role. A later process
 // of that member can say so only of services with probes, and is asked only when the unit cannot go on there.
-func (cs *copies) foundStopped(a *model.Activation) bool {
+func (cs *copies) foundStopped(a *record.Activation) bool {
 	member := cs.who.up(a.Member.Name)
 	inRole := func(name string) bool { return !promotion.Final(cs.of.probe(member, name)) }
 	if !cs.choice.LacksActive() || len(cs.probed()) == 0 || slices.ContainsFunc(cs.probed(), inRole) {

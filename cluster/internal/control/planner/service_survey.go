@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -29,10 +30,10 @@ func (cs *copies) probeWithin() (most time.Duration) {
 }
 
 // openSurvey keeps the survey for a purpose open, or begins one.
-func (t *turn) openSurvey(kind model.SurveyKind, why string) {
+func (t *turn) openSurvey(kind record.SurveyKind, why string) {
 	t.surveys = true
 	if s := t.service(); s.Survey.For != kind {
-		s.Survey = model.Survey{Number: s.Survey.Number + 1, For: kind}
+		s.Survey = record.Survey{Number: s.Survey.Number + 1, For: kind}
 		t.keepService(s, "probe all candidates", why)
 	}
 }
@@ -86,7 +87,7 @@ func (t *turn) awaitPosition(member model.Member) wait {
 		why := fmt.Sprintf("the last move of %v had to go back, and the next is not begun before %s", t.name, clock(retry))
 		return wait{kind: forMove, what: why, until: retry}
 	}
-	t.openSurvey(model.BeforeMove, "the unit is about to move")
+	t.openSurvey(record.BeforeMove, "the unit is about to move")
 	name, slow := t.undemotable(holder)
 	switch {
 	case !t.qualifies(member, false):
@@ -103,7 +104,7 @@ func (t *turn) awaitPosition(member model.Member) wait {
 }
 
 // awaitCatchUp holds a switchover whose active has quiesced until its target has the final position, and undoes it if that takes too long.
-func (t *turn) awaitCatchUp(a *model.Activation) wait {
+func (t *turn) awaitCatchUp(a *record.Activation) wait {
 	o := &t.order
 	if len(t.probed()) == 0 || t.forces(o.Target) {
 		return wait{}
@@ -121,7 +122,7 @@ func (t *turn) awaitCatchUp(a *model.Activation) wait {
 		why = "the probe of " + name + " at " + a.Member.Name + " has yet to show that it is demoted"
 	case !t.hasAllOf(o.Target, a.Member):
 		why = t.say.lacksOf(o.Target, a.Member)
-		t.openSurvey(model.AfterEnd, t.call(a.Member)+" has quiesced")
+		t.openSurvey(record.AfterEnd, t.call(a.Member)+" has quiesced")
 	case !t.qualifies(o.Target, false):
 		why = t.say.unpromotable(o.Target, false)
 	default:
@@ -157,7 +158,7 @@ func (cs *copies) mayBeActive(member model.Member) (application string, found bo
 //
 // A running service stays until its successor has caught up. A starting one may finish its start, so that a former active can serve
 // again after a switchover that was undone. Neither holds if the member is shutting down.
-func (t *turn) moveServiceAway(a *model.Activation, why string) wait {
+func (t *turn) moveServiceAway(a *record.Activation, why string) wait {
 	if len(t.probed()) == 0 || t.phase() != held {
 		return wait{}
 	}
@@ -206,10 +207,10 @@ func (t *turn) surveyLoss(ended bool) {
 	if len(t.probed()) == 0 || t.order.Epoch == 0 || t.asked.Halted != nil {
 		return
 	}
-	if t.service().Survey.For == model.AfterEnd || ended && len(t.contenders()) > 1 {
-		t.openSurvey(model.AfterEnd, "its last active has ended")
+	if t.service().Survey.For == record.AfterEnd || ended && len(t.contenders()) > 1 {
+		t.openSurvey(record.AfterEnd, "its last active has ended")
 	} else {
-		t.openSurvey(model.AfterLoss, "it has no active")
+		t.openSurvey(record.AfterLoss, "it has no active")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -76,7 +77,7 @@ func (v *voice) forceCommand(name string) string {
 	return fmt.Sprintf("To promote it anyway, and lose what it lacks: gendac move %v %s --force", v.of.name, name)
 }
 
-func describeMark(application string, m model.Mark) string {
+func describeMark(application string, m record.Mark) string {
 	text := fmt.Sprintf("%s at %d", application, m.Position)
 	if m.HasSync {
 		text = application + " in sync with " + cmp.Or(strings.Join(m.Sync, ", "), "nobody")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -120,7 +121,7 @@ func (t *turn) reviewProgress(member model.Member) {
 	case t.ready(member), t.stoppedInMaintenance(member):
 	case t.over(comesToStandBy(member)):
 		why := fmt.Sprintf("it does not stand by within %v", spec.Duration(t.rules.start))
-		t.avoid(model.Failure{Member: member, Epoch: o.Epoch, Err: why}, why)
+		t.avoid(record.Failure{Member: member, Epoch: o.Epoch, Err: why}, why)
 	}
 }
 

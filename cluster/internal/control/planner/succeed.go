@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -36,7 +37,7 @@ func (t *turn) succeed() wait {
 }
 
 // chooseActive activates the next member after last, of which nothing acts any more. why says how that is known.
-func (t *turn) chooseActive(last *model.Activation, why string) wait {
+func (t *turn) chooseActive(last *record.Activation, why string) wait {
 	if t.choice.Pinned != "" {
 		return t.awaitPinned(last, why)
 	}
@@ -76,7 +77,7 @@ func (t *turn) chooseActive(last *model.Activation, why string) wait {
 }
 
 // withoutSuccessor stops a unit that no member can take, if its last activation is of no more use, and has room made for it.
-func (t *turn) withoutSuccessor(last *model.Activation) wait {
+func (t *turn) withoutSuccessor(last *record.Activation) wait {
 	isSpare := t.phase() == lost && t.rules.SpareOf != nil // what it had to hand over is of no use to others
 	switch to, manual := t.awaitsCommand(); {
 	case last != nil && t.state(last.Member) == model.Left && !t.choice.AnyUp():
@@ -93,7 +94,7 @@ func (t *turn) withoutSuccessor(last *model.Activation) wait {
 }
 
 // stop ends a unit of which nothing acts any more.
-func (t *turn) stop(last *model.Activation, why string) wait {
+func (t *turn) stop(last *record.Activation, why string) wait {
 	if last == nil {
 		return wait{} // it has not started
 	}
@@ -103,7 +104,7 @@ func (t *turn) stop(last *model.Activation, why string) wait {
 }
 
 // awaitReturn holds a unit for the member that lost it, for failover_delay. It returns that member if it is back in time.
-func (t *turn) awaitReturn(last *model.Activation) (back model.Member, w wait) {
+func (t *turn) awaitReturn(last *record.Activation) (back model.Member, w wait) {
 	o := &t.order
 	if last == nil || t.rules.FailoverDelay == 0 {
 		return model.Member{}, w

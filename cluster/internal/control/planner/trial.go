@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -23,13 +24,13 @@ func newTrials(units int) trials {
 }
 
 // beginTrial is for an activation after last, if its definition may not have run in the unit.
-func (t *turn) beginTrial(last *model.Activation) {
+func (t *turn) beginTrial(last *record.Activation) {
 	o := &t.order
 	followsOutdated := o.TrialPutOff || o.Renews && o.Quiesce
 	untried := last == nil || t.differs(last.Definition) || followsOutdated
 	o.TrialPutOff = false
 	if untried && t.history.applied && t.rules.MinHealthy > 0 && !t.assumesTrials && o.Trial.Definition != t.rules.Definition {
-		o.Trial = model.Trial{Definition: t.rules.Definition}
+		o.Trial = record.Trial{Definition: t.rules.Definition}
 	}
 }
 
@@ -40,11 +41,11 @@ func (t *turn) reviewTrial() {
 	case o.Trial.Definition == "":
 	case o.Trial.Definition != t.rules.Definition || t.isOutdated():
 		o.TrialPutOff = true // the activation proves nothing, also if a rollback brings its definition back
-		o.Trial = model.Trial{}
+		o.Trial = record.Trial{}
 		t.step("end its trial", "it does not run by the present definition")
 	case t.assumesTrials:
 	case t.settled() && !t.now.Before(t.healthyAt(t.runs())):
-		o.Trial = model.Trial{}
+		o.Trial = record.Trial{}
 		t.step("end its trial", "it has been healthy for "+t.rules.MinHealthy.String())
 	case o.Trial.Err == "" && o.Active != nil:
 		if o.Trial.Err = t.crash(o.Active); o.Trial.Err != "" {
@@ -54,11 +55,11 @@ func (t *turn) reviewTrial() {
 }
 
 // crash says which application of an activation has failed, or is being restarted after a crash; empty if none.
-func (p progress) crash(a *model.Activation) string {
+func (p progress) crash(a *record.Activation) string {
 	for _, name := range p.works(p.of.runOf(a)) {
 		r, answered := p.of.report(a.Member, name, a.Epoch)
-		if answered && !p.of.differs(r.Definition) && (r.Phase == model.Failed || r.Crashed || r.RestartsInPlace()) {
-			return r.Instance.String() + " at " + a.Member.Name + ": " + model.OneLine(r.Err)
+		if answered && !p.of.differs(r.Definition) && (r.Phase == record.Failed || r.Crashed || r.RestartsInPlace()) {
+			return r.Instance.String() + " at " + a.Member.Name + ": " + record.OneLine(r.Err)
 		}
 	}
 	return ""
@@ -97,7 +98,7 @@ func (tr *trials) note(t *turn) (end time.Time) {
 }
 
 // noteRestart starts the time of running anew when an active restarted so quickly that no report in between was seen.
-func (u *unit) noteRestart(was, is *model.Report) {
+func (u *unit) noteRestart(was, is *record.Report) {
 	if u.order.Trial.Definition != "" && !was.Since.Equal(is.Since) {
 		u.stages = slices.DeleteFunc(slices.Clone(u.stages), func(s Stage) bool { return s.What == ToRun })
 	}
@@ -116,7 +117,7 @@ func (p *Planner) assumeTrials(o *Outlook) {
 	o.Failed = append(p.stoppedRollouts(), o.Failed...)
 	for _, u := range p.units {
 		if u.order.Trial.Definition != "" && !u.failedTrial() {
-			o.OnTrial, u.order.Trial = append(o.OnTrial, u.name), model.Trial{}
+			o.OnTrial, u.order.Trial = append(o.OnTrial, u.name), record.Trial{}
 		}
 	}
 }

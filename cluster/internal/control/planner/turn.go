@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -14,7 +15,7 @@ import (
 type turn struct {
 	*situation
 	*unit
-	order model.Order // a copy, which becomes the unit's at the end
+	order record.Order // a copy, which becomes the unit's at the end
 	out   outcome
 
 	copies                   // reads the reports and probes
@@ -28,7 +29,7 @@ type turn struct {
 	surveys  bool  // something waits for the survey
 }
 
-func (t *turn) begin(p *situation, u *unit, o model.Order) {
+func (t *turn) begin(p *situation, u *unit, o record.Order) {
 	*t = turn{}
 	t.situation, t.unit = p, u
 	t.order = o
@@ -141,7 +142,7 @@ func (t *turn) reviewActive() wait {
 }
 
 // reviewHeld lets a healthy holder be, and takes the activation back from one that does not live up to it.
-func (t *turn) reviewHeld(a *model.Activation) (w wait) {
+func (t *turn) reviewHeld(a *record.Activation) (w wait) {
 	stays := true
 	if t.choice.Pinned == "" && t.sentAway(a.Member) {
 		w, stays = t.staysOn(a)
@@ -157,7 +158,7 @@ func (t *turn) reviewHeld(a *model.Activation) (w wait) {
 		t.step("release "+a.Member.String(), why)
 		t.recordFailures(a.Member, a.Epoch, true)
 		if f.kind == unanswered || f.kind == tooSlow {
-			t.avoid(model.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
+			t.avoid(record.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
 		}
 		becomeEnding(&t.order, t.released(a), why)
 	} else if regainContact(&t.order) {
@@ -167,7 +168,7 @@ func (t *turn) reviewHeld(a *model.Activation) (w wait) {
 }
 
 // reviewHandover waits until the active has quiesced. It then activates the target, or the active again if the target cannot take over.
-func (t *turn) reviewHandover(a *model.Activation) wait {
+func (t *turn) reviewHandover(a *record.Activation) wait {
 	target := t.order.Target
 	switch {
 	case t.unheard(target):
@@ -198,7 +199,7 @@ func (t *turn) reviewHandover(a *model.Activation) wait {
 
 // moveAway makes a holder that is sent away quiesce for its standby, or else for the next candidate. If there is
 // neither, it is to stop, so that it need not wait.
-func (t *turn) moveAway(a *model.Activation, why string) wait {
+func (t *turn) moveAway(a *record.Activation, why string) wait {
 	need := t.need()
 	if !need.Unmet() {
 		if w := t.moveServiceAway(a, why); w.blocks() {
@@ -229,7 +230,7 @@ func (t *turn) quiesce(next model.Member, why string) wait {
 }
 
 // activate gives the unit to member, after last (nil when nothing ran). It must be safe to do so.
-func (t *turn) activate(member model.Member, last *model.Activation, why string) wait {
+func (t *turn) activate(member model.Member, last *record.Activation, why string) wait {
 	o := &t.order
 	t.endWaits()
 	t.standsStill(last, why)
@@ -237,7 +238,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
 	}
-	next := &model.Activation{Member: member, Epoch: t.nextEpoch(last), Apps: t.works(t.rules.Run), Why: model.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
+	next := &record.Activation{Member: member, Epoch: t.nextEpoch(last), Apps: t.works(t.rules.Run), Why: record.OneLine(cmp.Or(o.Cause, why)), Definition: t.rules.Definition}
 	next.Addresses = t.rules.addresses
 	next.Fast, next.Release = t.startsFast(member, last), t.nextRelease(t.unit, member, last)
 	switch {
@@ -270,7 +271,7 @@ func (t *turn) activate(member model.Member, last *model.Activation, why string)
 }
 
 // standsStill notes since when a unit that was active is not, if it is not known already.
-func (t *turn) standsStill(last *model.Activation, why string) {
+func (t *turn) standsStill(last *record.Activation, why string) {
 	if last == nil || t.out.down != nil {
 		return
 	}
@@ -298,7 +299,7 @@ func (t *turn) step(what, why string) {
 }
 
 // giveBack takes an activation back without a successor.
-func (t *turn) giveBack(a *model.Activation, why string) wait {
+func (t *turn) giveBack(a *record.Activation, why string) wait {
 	o := &t.order
 	t.recordFailures(a.Member, a.Epoch, true)
 	t.endWaits()

@@ -3,6 +3,7 @@ package planner
 import (
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 )
@@ -22,7 +23,7 @@ type MemberFacts struct {
 	// Expected is until when a new leader waits for the first answer of a member that is Suspect; zero if it has had one.
 	Expected time.Time
 	// Program is what it can run of the specification; nil: it has not said so yet, and counts as able.
-	Program *model.Program
+	Program *record.Program
 }
 
 // A Fence is a member that is lost, and a group that could go on elsewhere at once if the group's fence kept it from acting.
@@ -56,8 +57,8 @@ const (
 
 // A Change is an order that differs from what the dictionary has.
 type Change struct {
-	Order   model.Order
-	Was     *model.Order // the order that it replaces; nobody may change it
+	Order   record.Order
+	Was     *record.Order // the order that it replaces; nobody may change it
 	Urgency Urgency
 }
 
@@ -101,8 +102,8 @@ type Plan struct {
 // A View is everything that a whole plan is made from.
 type View struct {
 	Facts
-	Reports []model.Report         // the latest of each instance at each member
-	Orders  []model.Order          // as the dictionary has them; none for a unit that was never planned
+	Reports []record.Report        // the latest of each instance at each member
+	Orders  []record.Order         // as the dictionary has them; none for a unit that was never planned
 	Wishes  []model.Wish           // as the dictionary has them
 	Leaving []model.Member         // have said that they are about to leave: what they hold moves, and they get nothing new
 	Stages  map[model.Unit][]Stage // of the last plan of this very leader; none at its first
@@ -112,7 +113,7 @@ type View struct {
 
 // A Whole is a plan for everything.
 type Whole struct {
-	Orders []model.Order // one for each unit, in the specification's order, and then those of removed units by name
+	Orders []record.Order // one for each unit, in the specification's order, and then those of removed units by name
 	// EpochsErased is as in Plan.
 	EpochsErased uint64
 	Steps        []model.Step           // what differs from the view's orders, in the order it happened; empty when nothing does

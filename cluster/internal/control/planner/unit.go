@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -23,10 +24,10 @@ type unit struct {
 	lead      *unit   // the one that this one follows: see AtStandby
 	followers []*unit // those that follow this one
 
-	order   model.Order  // as the dictionary has it, or as it is being stored
-	storing bool         // it is being stored: the unit waits until that is answered
-	before  *model.Order // what the dictionary has meanwhile, so that the unit still counts as one of its members
-	reports []model.Report
+	order   record.Order  // as the dictionary has it, or as it is being stored
+	storing bool          // it is being stored: the unit waits until that is answered
+	before  *record.Order // what the dictionary has meanwhile, so that the unit still counts as one of its members
+	reports []record.Report
 	stages  []Stage // what it waited for at the end of its last turn
 	alarms  []model.Alarm
 	overdue model.Member // who is to get no more leases for it; zero: nobody
@@ -62,12 +63,12 @@ func (h hold) suffix() string {
 }
 
 // hear takes the latest report of an instance, and says whether it has changed anything.
-func (u *unit) hear(r model.Report) bool {
-	i := slices.IndexFunc(u.reports, func(was model.Report) bool { return was.Member == r.Member && was.Instance.App == r.Instance.App })
+func (u *unit) hear(r record.Report) bool {
+	i := slices.IndexFunc(u.reports, func(was record.Report) bool { return was.Member == r.Member && was.Instance.App == r.Instance.App })
 	switch {
-	case r.Phase == model.Unreported && i < 0:
+	case r.Phase == record.Unreported && i < 0:
 		return false
-	case r.Phase == model.Unreported:
+	case r.Phase == record.Unreported:
 		u.reports = slices.Delete(u.reports, i, i+1)
 	case i < 0:
 		u.reports = append(u.reports, r)
@@ -82,7 +83,7 @@ func (u *unit) hear(r model.Report) bool {
 }
 
 // compare is greater than zero if r is to be believed rather than other: the later one, or the more cautious.
-func compare(r, other model.Report) int {
+func compare(r, other record.Report) int {
 	return cmp.Or(
 		cmp.Compare(r.Epoch, other.Epoch),
 		cmp.Compare(r.Phase.Progress(), other.Phase.Progress()),
@@ -96,15 +97,15 @@ func compare(r, other model.Report) int {
 }
 
 // report returns what the instance of an application at member said, if it has accepted a goal of epoch or later.
-func (u *unit) report(member model.Member, application string, epoch uint64) (model.Report, bool) {
+func (u *unit) report(member model.Member, application string, epoch uint64) (record.Report, bool) {
 	if r := u.latest(member, application); r != nil {
 		return *r, r.Epoch >= epoch
 	}
-	return model.Report{}, false
+	return record.Report{}, false
 }
 
 // latest returns that report of whatever epoch, without a copy; nil if there is none.
-func (u *unit) latest(member model.Member, application string) *model.Report {
+func (u *unit) latest(member model.Member, application string) *record.Report {
 	for i := range u.reports {
 		if r := &u.reports[i]; r.Instance.App == application && r.Member == member && !onlyProbes(r) {
 			return r
@@ -114,7 +115,7 @@ func (u *unit) latest(member model.Member, application string) *model.Report {
 }
 
 // runOf are the applications that an activation has started, or is to start. One that the unit has come to have since waits for the next.
-func (u *unit) runOf(a *model.Activation) []string {
+func (u *unit) runOf(a *record.Activation) []string {
 	if len(a.Apps) == 0 {
 		return u.rules.Run
 	}
@@ -123,8 +124,8 @@ func (u *unit) runOf(a *model.Activation) []string {
 
 // standsByFormer says whether anything stands by at member by a former definition.
 func (u *unit) standsByFormer(member model.Member) bool {
-	return slices.ContainsFunc(u.reports, func(r model.Report) bool {
-		return r.Member == member && r.Phase == model.Running && r.Role == app.Standby && u.differs(r.Definition)
+	return slices.ContainsFunc(u.reports, func(r record.Report) bool {
+		return r.Member == member && r.Phase == record.Running && r.Role == app.Standby && u.differs(r.Definition)
 	})
 }
 
@@ -136,21 +137,21 @@ func (u *unit) complete() bool {
 }
 
 // bare returns a copy without the handover.
-func bare(a *model.Activation) *model.Activation {
+func bare(a *record.Activation) *record.Activation {
 	b := *a
 	b.Handover = nil
 	return &b
 }
 
 // clone returns a copy of which a turn may change everything but what an Activation holds.
-func clone(o model.Order) model.Order {
+func clone(o record.Order) record.Order {
 	o.Standby, o.Failures = slices.Clone(o.Standby), slices.Clone(o.Failures)
 	o.Absent, o.Completed = slices.Clone(o.Absent), slices.Clone(o.Completed)
 	return o
 }
 
 // tidy gives empty lists their one form, so that an order equals itself after it was stored.
-func tidy(o *model.Order) {
+func tidy(o *record.Order) {
 	if len(o.Standby) == 0 {
 		o.Standby = nil
 	}
@@ -164,16 +165,16 @@ func tidy(o *model.Order) {
 		o.Absent = nil
 	}
 	if o.Active == nil && o.Previous == nil {
-		o.Trial = model.Trial{}
+		o.Trial = record.Trial{}
 	}
 	o.Renews = o.Renews && o.Active != nil
 	if !slices.Contains(o.Standby, o.Renewal.Member) {
-		o.Renewal = model.Renewal{}
+		o.Renewal = record.Renewal{}
 	}
 }
 
 // same says whether two orders tell the same.
-func same(a, b *model.Order) bool {
+func same(a, b *record.Order) bool {
 	return a.Unit == b.Unit && a.Epoch == b.Epoch && a.Quiesce == b.Quiesce && a.Target == b.Target && a.LostAt.Equal(b.LostAt) && a.Wish == b.Wish && a.MoveTo == b.MoveTo && a.Cause == b.Cause && a.Renews == b.Renews && a.Renewal == b.Renewal &&
 		a.StandbyWish == b.StandbyWish && a.Last == b.Last && a.Chosen == b.Chosen && a.Trial == b.Trial && a.TrialPutOff == b.TrialPutOff &&
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
@@ -182,7 +183,7 @@ func same(a, b *model.Order) bool {
 		(a.Service == b.Service || reflect.DeepEqual(a.Service, b.Service)) && (a.Maintenance == b.Maintenance || reflect.DeepEqual(a.Maintenance, b.Maintenance))
 }
 
-func sameActivation(a, b *model.Activation) bool {
+func sameActivation(a, b *record.Activation) bool {
 	if a == nil || b == nil {
 		return a == b
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -16,7 +17,7 @@ const (
 )
 
 // stopFailedAt says whether a process has an unconfirmed failed stop, of whatever epoch: a later activation there waits behind it.
-func (c *census) stopFailedAt(u *unit, o *model.Order, member model.Member) bool {
+func (c *census) stopFailedAt(u *unit, o *record.Order, member model.Member) bool {
 	for i := range u.reports {
 		if r := &u.reports[i]; r.StopFailed && r.Member == member && vacancy.Unstopped(r, o, c.state(member)) {
 			return true
@@ -65,7 +66,7 @@ func (t *turn) confirmStops() {
 		if s.Proof == vacancy.NoProof {
 			continue
 		}
-		stopped := map[string]model.Confirmation{}
+		stopped := map[string]record.Confirmation{}
 		maps.Copy(stopped, t.order.Stopped)
 		s.Confirmation.Epoch = max(s.Confirmation.Epoch, stopped[d.Member.Name].Epoch) // of another process of the member
 		stopped[d.Member.Name] = s.Confirmation

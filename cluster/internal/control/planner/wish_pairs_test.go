@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -64,7 +65,7 @@ func TestTwoWishesEndAsTheGuideSays(t *testing.T) {
 
 func whichIsDone(t *testing.T, earlier, later model.Wish) string {
 	t.Helper()
-	w := &world{spec: pairSpec, now: start, orders: map[model.Unit]model.Order{}}
+	w := &world{spec: pairSpec, now: start, orders: map[model.Unit]record.Order{}}
 	join := func(name string) {
 		w.members = append(w.members, planner.MemberFacts{Member: model.Member{Name: name, Incarnation: 1}, State: model.Up})
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -109,8 +110,8 @@ func (p progress) holds(name string) bool {
 
 // serviceRuns says whether a member in contact still runs a service of the unit, in any role. After a halt, an operator may work on its files.
 func (t *turn) serviceRuns() bool {
-	return slices.ContainsFunc(t.reports, func(r model.Report) bool {
-		runs := r.Phase == model.Quiesced || (r.Phase != model.Unreported && !r.Phase.Over())
+	return slices.ContainsFunc(t.reports, func(r record.Report) bool {
+		runs := r.Phase == record.Quiesced || (r.Phase != record.Unreported && !r.Phase.Over())
 		return runs && r.Probe != nil && t.up(r.Member.Name) == r.Member
 	})
 }
@@ -126,7 +127,7 @@ func (t *turn) waitsFor(w *model.Wish) (waits bool, why string) {
 	case model.Maintain:
 		return t.awaitsMaintenance(w)
 	case model.Clear:
-		return slices.ContainsFunc(o.Failures, func(f model.Failure) bool { return t.forgets(w, f) }), ""
+		return slices.ContainsFunc(o.Failures, func(f record.Failure) bool { return t.forgets(w, f) }), ""
 	default: // the others are looked at elsewhere, or done at once
 	}
 	return false, ""

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -63,7 +64,7 @@ func (t *turn) listen() {
 // clear forgets the failures that somebody wants forgotten.
 func (t *turn) clear() {
 	for _, w := range t.asked.Clears {
-		t.order.Failures = slices.DeleteFunc(t.order.Failures, func(f model.Failure) bool {
+		t.order.Failures = slices.DeleteFunc(t.order.Failures, func(f record.Failure) bool {
 			forget := t.forgets(w, f)
 			if forget {
 				t.step("forget the failure of "+f.Member.String(), "somebody has cleared it"+asker(w))
@@ -75,8 +76,8 @@ func (t *turn) clear() {
 
 // forgets says whether a wish has a failure forgotten. One of an activation that may still go on is not: it would be noted again
 // at once.
-func (p progress) forgets(w *model.Wish, f model.Failure) bool {
-	for _, a := range []*model.Activation{p.by.Active, p.by.Previous} {
+func (p progress) forgets(w *model.Wish, f record.Failure) bool {
+	for _, a := range []*record.Activation{p.by.Active, p.by.Previous} {
 		if a != nil && a.Member == f.Member && a.Epoch == f.Epoch && !p.ended(a) {
 			return false
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -68,7 +69,7 @@ func (c *census) sayVacancy(code vacancy.Code, holder model.Member, until time.T
 func (c *census) sayDoubt(d vacancy.Doubt, unit model.Unit, until time.Time) (alarm, why string) {
 	switch d.Kind {
 	case vacancy.FailedStop:
-		return StopFailed, fmt.Sprintf("%v has failed to stop at %s (%s)", d.Instance, d.Member.Name, model.OneLine(d.Err))
+		return StopFailed, fmt.Sprintf("%v has failed to stop at %s (%s)", d.Instance, d.Member.Name, record.OneLine(d.Err))
 	case vacancy.LeftActive:
 		why = fmt.Sprintf("%v may still be active on %s, where it was left in maintenance", unit, d.Member.Name)
 		if d.GuardDir != "" {
@@ -104,7 +105,7 @@ func (p *situation) sayClaim(c vacancy.Claim, unit model.Unit) string {
 }
 
 // sayQuit says how an instance has ended.
-func sayQuit(r model.Report) string {
+func sayQuit(r record.Report) string {
 	why := r.Instance.String() + " is " + r.Phase.String() + " there"
 	if r.Err != "" {
 		why += ": " + r.Err
@@ -114,7 +115,7 @@ func sayQuit(r model.Report) string {
 
 // asker says who asked for something, and why, in brackets; nothing if nobody said.
 func asker(w *model.Wish) string {
-	switch why := model.OneLine(w.Why); {
+	switch why := record.OneLine(w.Why); {
 	case w.By == "" && why == "":
 		return ""
 	case w.By == "" || why == "":
@@ -141,11 +142,11 @@ func cannotRun(member model.Member, application string) string {
 	return member.Name + " cannot run " + application + ": its program has no application of that name"
 }
 
-func sayAvoided(f *model.Failure) string {
+func sayAvoided(f *record.Failure) string {
 	return f.String() + "; next attempt at " + clock(f.Until)
 }
 
-func (c *census) sayLapse(l selection.Lapse, f model.Failure) string {
+func (c *census) sayLapse(l selection.Lapse, f record.Failure) string {
 	switch l {
 	case selection.MemberLeft:
 		return c.describe(f.Member)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -90,7 +91,7 @@ func (v *voice) isDown() bool {
 }
 
 // notRunning says how far the application has come that has come least far.
-func (v *voice) notRunning(a *model.Activation) string {
+func (v *voice) notRunning(a *record.Activation) string {
 	for _, name := range v.works(v.of.runOf(a)) {
 		instance := model.Instance{Unit: v.of.name, App: name}.String()
 		switch r, ok := v.of.report(a.Member, name, a.Epoch); {
@@ -98,10 +99,10 @@ func (v *voice) notRunning(a *model.Activation) string {
 			return cannotRun(a.Member, name)
 		case !ok:
 			return v.who.call(a.Member) + " has not answered its order for " + instance
-		case r.Phase != model.Running:
+		case r.Phase != record.Running:
 			why := instance + " is " + r.Phase.String() + " at " + v.who.call(a.Member)
 			if r.Err != "" {
-				why += " (" + model.OneLine(r.Err) + ")"
+				why += " (" + record.OneLine(r.Err) + ")"
 			}
 			return why
 		}
@@ -139,7 +140,7 @@ func (v *voice) nobody() string {
 }
 
 // notBack says why the unit does not go on at the member that had it last.
-func (v *voice) notBack(last *model.Activation) string {
+func (v *voice) notBack(last *record.Activation) string {
 	if last == nil {
 		why := v.by.Last + " is not in contact"
 		if member := v.who.up(v.by.Last); member != (model.Member{}) {
@@ -159,7 +160,7 @@ func (v *voice) unfit(place selection.Place, member model.Member) string {
 }
 
 // fault says why an activation is taken back.
-func (v *voice) fault(f fault, a *model.Activation) string {
+func (v *voice) fault(f fault, a *record.Activation) string {
 	switch f.kind {
 	case hasQuit:
 		return sayQuit(f.report)

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // The record can be lost or go back in time, while the copies stay as they are. The rules of this file judge by the copies themselves.
 
 // namesData says whether a probe names its database or its history. Other copies have nothing by which they could be compared.
-func namesData(p *model.Probe) bool { return p.Database != "" || p.History != "" }
+func namesData(p *record.Probe) bool { return p.Database != "" || p.History != "" }
 
 // hasYetToTell says whether a copy may hold data of which its probe does not show the history and the end.
 func hasYetToTell(c Copy) bool {
@@ -61,12 +61,12 @@ func judgeAmongCopies(r Record, c Copy) Verdict {
 }
 
 // outlivesRecord says whether a copy is on a history that began after a mark was stored, so that the mark's members say nothing about it.
-func outlivesRecord(m model.Mark, p *model.Probe) bool {
+func outlivesRecord(m record.Mark, p *record.Probe) bool {
 	return m.Peak.History != "" && hasLeft(p, m.Peak.History)
 }
 
 // supersedingFollower returns a follower that has been active since the Holder wrote its copy. A record that does not know of that is old.
-func supersedingFollower(r Record, own *model.Probe) (member string, found bool) {
+func supersedingFollower(r Record, own *record.Probe) (member string, found bool) {
 	for _, c := range r.Copies {
 		follows := slices.Contains(r.Followers, c.Member) && identify(r.Mark, c.Probe) == Eligible
 		if follows && own.History != "" && lineageOf(own).isLeftBy(c.Probe) {
@@ -82,7 +82,7 @@ type lineage struct {
 	forks   []app.Point
 }
 
-func lineageOf(p *model.Probe) lineage { return lineage{p.History, p.Forks} }
+func lineageOf(p *record.Probe) lineage { return lineage{p.History, p.Forks} }
 
 func (l lineage) has(history string) bool {
 	_, forked := forkOf(l.forks, history)
@@ -90,7 +90,7 @@ func (l lineage) has(history string) bool {
 }
 
 // isLeftBy says whether a copy has been on the lineage, and has gone on in a history of its own.
-func (l lineage) isLeftBy(p *model.Probe) bool {
+func (l lineage) isLeftBy(p *record.Probe) bool {
 	return !l.has(p.History) && slices.ContainsFunc(p.Forks, func(fork app.Point) bool { return l.has(fork.History) })
 }
 
@@ -105,7 +105,7 @@ const (
 )
 
 // StandingOf returns the standing of a member's copy.
-func StandingOf(s model.Service, member string) Standing {
+func StandingOf(s record.Service, member string) Standing {
 	switch {
 	case slices.Contains(s.Unseen, member):
 		return Unseen
@@ -116,7 +116,7 @@ func StandingOf(s model.Service, member string) Standing {
 }
 
 // KeepsHistory refuses to let a standby follow that has a history which no activation has given up. A nil probe has not answered yet.
-func KeepsHistory(m model.Mark, p *model.Probe, standing Standing) Verdict {
+func KeepsHistory(m record.Mark, p *record.Probe, standing Standing) Verdict {
 	active := lineage{m.Peak.History, m.Forks}
 	switch {
 	case standing == GivenUp || active.history == "":

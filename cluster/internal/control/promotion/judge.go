@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // A Code is the kind of a Verdict.
@@ -48,8 +48,8 @@ type Verdict struct {
 // A Record is what the cluster knows about the data of one application in one unit.
 type Record struct {
 	Holder    string   // the member that was activated last; empty: none ever was
-	Followers []string // see model.Service
-	Mark      model.Mark
+	Followers []string // see record.Service
+	Mark      record.Mark
 	// Replicated says that each member has a copy of its own. Otherwise they share their storage, or have no data.
 	Replicated bool
 	// Doubted says that the record of replicated data is missing, or is from a backup.
@@ -57,13 +57,13 @@ type Record struct {
 	// Copies are those of all candidates if the record is Doubted, in contact or not. Otherwise they are those of the Followers.
 	Copies []Copy
 	// Unstarted is the probe of the Holder, if its activation has ended before it ran.
-	Unstarted *model.Probe
+	Unstarted *record.Probe
 	// Own is the latest probe of the Holder's copy.
-	Own *model.Probe
+	Own *record.Probe
 	// Withheld says that a candidate has data which its probe does not let be promoted.
 	Withheld bool
 	// Synchronous are the probes of the members of Mark.Sync.
-	Synchronous []*model.Probe
+	Synchronous []*record.Probe
 	MaxLag      time.Duration
 	NeedsLag    bool // the specification sets max_lag, and the application replicates
 }
@@ -71,7 +71,7 @@ type Record struct {
 // A Copy is the data of one member.
 type Copy struct {
 	Member string
-	Probe  *model.Probe
+	Probe  *record.Probe
 	Lag    time.Duration // counts if Probe.HasLag
 	// Serves says that the cluster lets its service be active: it runs, or is to be adopted after a maintenance.
 	Serves bool
@@ -136,7 +136,7 @@ func judgeByRecord(r Record, c Copy, occasion Occasion) Verdict {
 }
 
 // identify compares a copy with the database of a mark.
-func identify(m model.Mark, p *model.Probe) Code {
+func identify(m record.Mark, p *record.Probe) Code {
 	switch {
 	case p.Empty && m.HasData():
 		return Empty
@@ -161,7 +161,7 @@ func judgeSynchronous(r Record, c Copy) Verdict {
 
 // judgeSynchronousStandby finds out whether a standby that had every acknowledged write still has them. The mark is older than the last
 // writes, so after a restart only the Holder's copy can show that.
-func judgeSynchronousStandby(r Record, p *model.Probe) Verdict {
+func judgeSynchronousStandby(r Record, p *record.Probe) Verdict {
 	if v := reaches(r.Mark, p, r.Mark.Synced); v.Code != Eligible || !p.Restarted {
 		return v
 	}
@@ -173,7 +173,7 @@ func judgeSynchronousStandby(r Record, p *model.Probe) Verdict {
 }
 
 // judgeSynchronousHolder finds out whether the member that was active still has what it had.
-func judgeSynchronousHolder(r Record, p *model.Probe) Verdict {
+func judgeSynchronousHolder(r Record, p *record.Probe) Verdict {
 	m := r.Mark
 	needs := []app.Point{floor(m), m.Synced}
 	for _, other := range r.Synchronous {
@@ -248,10 +248,10 @@ func (r Record) LosesNothing(c Copy) bool {
 	return Includes(c.Probe, former) && reaches(r.Mark, former, floor(r.Mark)).Code == Eligible
 }
 
-func floor(m model.Mark) app.Point { return app.Point{History: m.History, Position: m.Position} }
+func floor(m record.Mark) app.Point { return app.Point{History: m.History, Position: m.Position} }
 
 // reaches compares a copy with a point that the last active has had. That active's own history begins with all earlier points.
-func reaches(m model.Mark, p *model.Probe, needs app.Point) Verdict {
+func reaches(m record.Mark, p *record.Probe, needs app.Point) Verdict {
 	if !m.HasPosition {
 		return Verdict{}
 	}
@@ -271,7 +271,7 @@ func reaches(m model.Mark, p *model.Probe, needs app.Point) Verdict {
 }
 
 // exceeds finds writes that a synchronous active had made and has lost.
-func exceeds(m model.Mark, p *model.Probe) Verdict {
+func exceeds(m record.Mark, p *record.Probe) Verdict {
 	if p.History == "" {
 		return Verdict{}
 	}
@@ -284,7 +284,7 @@ func exceeds(m model.Mark, p *model.Probe) Verdict {
 }
 
 // MayFollow says whether a standby may give its data up for the active's. A nil probe has not answered yet.
-func MayFollow(m model.Mark, p *model.Probe) Verdict {
+func MayFollow(m record.Mark, p *record.Probe) Verdict {
 	if m.Database == "" && len(m.Ends) == 0 {
 		return Verdict{}
 	}
@@ -301,7 +301,7 @@ func MayFollow(m model.Mark, p *model.Probe) Verdict {
 }
 
 // Continues says whether a running active still has the data with which it was activated, and what it has written since.
-func Continues(m model.Mark, peak model.Peak, p *model.Probe) Verdict {
+func Continues(m record.Mark, peak record.Peak, p *record.Probe) Verdict {
 	if identity := identify(m, p); identity != Eligible {
 		return Verdict{Code: identity}
 	}
@@ -312,7 +312,7 @@ func Continues(m model.Mark, peak model.Peak, p *model.Probe) Verdict {
 }
 
 // MayYetTell says whether a refused copy may become eligible by running as a standby of nobody: it has to start, or to read its log.
-func MayYetTell(v Verdict, p *model.Probe) bool {
+func MayYetTell(v Verdict, p *record.Probe) bool {
 	recovers := v.Code == Refuses && p.Role == app.FoundStandby && !p.HasPosition
 	return v.Code == NotProbed || v.Code == NoPosition || recovers
 }

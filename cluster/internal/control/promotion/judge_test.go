@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 const (
@@ -152,7 +152,7 @@ func TestJudge(t *testing.T) {
 		case with("own"):
 			r.Own = probe(t, c.other)
 		default:
-			r.Synchronous = []*model.Probe{probe(t, c.other)}
+			r.Synchronous = []*record.Probe{probe(t, c.other)}
 		}
 		if got := promotion.Judge(r, candidate, occasion); got.Code != c.want {
 			t.Errorf("%+v: got %+v", c, got)

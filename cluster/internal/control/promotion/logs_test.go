@@ -10,7 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	_ "github.com/gendac/gendac/bench/seeded"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // An entry of a log is unique. One that begins a history may count from zero again.
@@ -26,12 +26,12 @@ func (l log) includes(other log) bool {
 	return len(other) <= len(l) && slices.Equal(l[:len(other)], other)
 }
 
-func (l log) probe(role app.Found) *model.Probe {
+func (l log) probe(role app.Found) *record.Probe {
 	if len(l) == 0 {
-		return &model.Probe{Role: role, Empty: true}
+		return &record.Probe{Role: role, Empty: true}
 	}
 	end := l[len(l)-1]
-	p := &model.Probe{Role: role, Database: l[0].history, History: end.history, Position: end.position, HasPosition: true}
+	p := &record.Probe{Role: role, Database: l[0].history, History: end.history, Position: end.position, HasPosition: true}
 	for i := len(l) - 2; i >= 0; i-- {
 		if l[i].history != l[i+1].history {
 			p.Forks = append(p.Forks, app.Point{History: l[i].history, Position: l[i].position})
@@ -47,9 +47,9 @@ type site struct {
 	synchronous bool
 	record      promotion.Record
 	epoch       uint64
-	report      *model.Probe // the latest of the active
-	reported    log          // what the active had then
-	owed        log          // what the cluster knows that a successor must have
+	report      *record.Probe // the latest of the active
+	reported    log           // what the active had then
+	owed        log           // what the cluster knows that a successor must have
 }
 
 var members = []string{"a1", "b1", "c1"}
@@ -67,7 +67,7 @@ func (s *site) active() promotion.Active {
 func (s *site) tell(t *rapid.T) {
 	own, was := s.logs[s.record.Holder], s.report
 	p := own.probe(app.FoundActive)
-	p.Peak = model.Peak{Epoch: s.epoch, History: p.History, Position: p.Position}
+	p.Peak = record.Peak{Epoch: s.epoch, History: p.History, Position: p.Position}
 	if was != nil && !s.synchronous {
 		p.FloorEpoch, p.FloorHistory, p.Floor = s.epoch, was.History, was.Position
 		s.owed = s.reported

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // maxEnds is how many of its own histories a synchronous active may leave before a copy that is still ahead of it has returned.
@@ -14,14 +14,14 @@ const maxEnds = 8
 type Active struct {
 	Member string
 	Epoch  uint64
-	Probe  *model.Probe
+	Probe  *record.Probe
 	// Quiesced says that it has left its role in order.
 	Quiesced bool
 }
 
 // Observe returns the mark with what seldom changes of a running active: its database, its history and its synchronous members. It
 // returns false if the probe does not show the unit's data in the active role.
-func Observe(m model.Mark, a Active) (model.Mark, bool) {
+func Observe(m record.Mark, a Active) (record.Mark, bool) {
 	p := a.Probe
 	if p.Stale || p.Role != app.FoundActive || identify(m, p) != Eligible {
 		return m, false
@@ -43,7 +43,7 @@ func Observe(m model.Mark, a Active) (model.Mark, bool) {
 }
 
 // Advance returns the mark with the positions that an active has reported.
-func Advance(m model.Mark, a Active) model.Mark {
+func Advance(m record.Mark, a Active) record.Mark {
 	p := a.Probe
 	if !m.HasPosition {
 		return m
@@ -62,14 +62,14 @@ func Advance(m model.Mark, a Active) model.Mark {
 	}
 	whole := identify(m, p) == Eligible && p.HasPosition && (p.History == "" || reaches(m, p, floor(m)).Code == Eligible)
 	if whole {
-		m.Peak, m.Writer = model.Peak{Epoch: a.Epoch, History: p.History, Position: p.Position}, a.Member
+		m.Peak, m.Writer = record.Peak{Epoch: a.Epoch, History: p.History, Position: p.Position}, a.Member
 		m = raise(m, a.Epoch, app.Point{History: p.History, Position: p.Position})
 	}
 	return m
 }
 
 // withPeak takes the latest that the member has found of its running active.
-func withPeak(m model.Mark, a Active) model.Mark {
+func withPeak(m record.Mark, a Active) record.Mark {
 	peak, was := a.Probe.Peak, m.Peak
 	if peak.Epoch != a.Epoch {
 		return m
@@ -97,7 +97,7 @@ func withPeak(m model.Mark, a Active) model.Mark {
 }
 
 // raise moves the position of a mark to a point that the active of an epoch has had.
-func raise(m model.Mark, epoch uint64, to app.Point) model.Mark {
+func raise(m record.Mark, epoch uint64, to app.Point) record.Mark {
 	if m.Epoch != epoch {
 		m.Lapsed = nil
 	}
@@ -106,13 +106,13 @@ func raise(m model.Mark, epoch uint64, to app.Point) model.Mark {
 		m.Epoch, m.History, m.Position = epoch, to.History, to.Position
 	}
 	if m.Peak.Epoch < epoch { // its member reports no peaks
-		m.Peak, m.Writer = model.Peak{}, ""
+		m.Peak, m.Writer = record.Peak{}, ""
 	}
 	return m
 }
 
 // Lapse returns the mark for a time in which the last active may write, and nobody reports its position. Followers are their probes by name.
-func Lapse(m model.Mark, followers map[string]*model.Probe) model.Mark {
+func Lapse(m record.Mark, followers map[string]*record.Probe) record.Mark {
 	if !m.HasPosition || m.HasSync {
 		return m
 	}
@@ -132,7 +132,7 @@ type Succession struct {
 }
 
 // Succeed returns the mark for the activation of a copy. What that copy lacks is given up.
-func Succeed(m model.Mark, p *model.Probe, how Succession) model.Mark {
+func Succeed(m record.Mark, p *record.Probe, how Succession) record.Mark {
 	if !how.Restarts {
 		m.Sync, m.SyncNumber = nil, 0
 	}
@@ -151,7 +151,7 @@ func Succeed(m model.Mark, p *model.Probe, how Succession) model.Mark {
 	if position, shares := Reach(p, m.Peak.History); shares {
 		m.Peak.Position = min(m.Peak.Position, position)
 	} else {
-		m.Peak, m.Writer = model.Peak{}, ""
+		m.Peak, m.Writer = record.Peak{}, ""
 	}
 	if how.Forced {
 		m.Writer, m.Ends = "", nil

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // In each case a1 is active in epoch 2.
@@ -74,7 +74,7 @@ func TestAdvance(t *testing.T) {
 }
 
 func TestLapse(t *testing.T) {
-	followers := map[string]*model.Probe{"b1": probe(t, "stopped"), "c1": probe(t, "standby"), "d1": probe(t, "stale")}
+	followers := map[string]*record.Probe{"b1": probe(t, "stopped"), "c1": probe(t, "standby"), "d1": probe(t, "stale")}
 	for before, want := range map[string]string{
 		async:                async + " lapsed=b1 lapsed=d1",
 		async + " lapsed=c1": async + " lapsed=b1 lapsed=c1 lapsed=d1",

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // point reads HISTORY@POSITION.
@@ -18,7 +18,7 @@ func point(text string) app.Point {
 }
 
 // peak reads EPOCH:HISTORY@POSITION, and /SYNCED after that.
-func peak(text string) (p model.Peak) {
+func peak(text string) (p record.Peak) {
 	text, synced, _ := strings.Cut(text, "/")
 	epoch, at, _ := strings.Cut(text, ":")
 	p.Epoch, _ = strconv.ParseUint(epoch, 10, 64)
@@ -28,9 +28,9 @@ func peak(text string) (p model.Peak) {
 }
 
 // probe reads words such as "standby db=x at=h2@7 fork=h1@5".
-func probe(t *testing.T, text string) *model.Probe {
+func probe(t *testing.T, text string) *record.Probe {
 	t.Helper()
-	p := &model.Probe{}
+	p := &record.Probe{}
 	for word := range strings.FieldsSeq(text) {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "stopped", "standby", "active":
@@ -71,7 +71,7 @@ func probe(t *testing.T, text string) *model.Probe {
 }
 
 // mark reads words such as "db=x floor=1:h1@5 peak=1:h1@9 writer=a1".
-func mark(t *testing.T, text string) (m model.Mark) {
+func mark(t *testing.T, text string) (m record.Mark) {
 	t.Helper()
 	for word := range strings.FieldsSeq(text) {
 		switch key, value, _ := strings.Cut(word, "="); key {
@@ -104,7 +104,7 @@ func mark(t *testing.T, text string) (m model.Mark) {
 	return m
 }
 
-func wantMark(t *testing.T, name string, got model.Mark, want string) {
+func wantMark(t *testing.T, name string, got record.Mark, want string) {
 	t.Helper()
 	if g, w := fmt.Sprintf("%#v", got), fmt.Sprintf("%#v", mark(t, want)); g != w {
 		t.Errorf("%s:\n got %s\nwant %s", name, g, w)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -27,7 +28,7 @@ type Cache struct {
 
 	mu         sync.Mutex // held for as long as one batch of changes takes, or one View
 	orders     map[model.Unit]Order
-	reports    map[model.Unit][]*model.Report // one for each member and instance
+	reports    map[model.Unit][]*record.Report // one for each member and instance
 	members    map[model.Member]MemberRecord
 	leaving    map[model.Member]bool
 	wishes     map[uint64]Wish
@@ -49,7 +50,7 @@ const most = 512
 func Open(dict *gdict.Dict, logger *slog.Logger) *Cache {
 	c := &Cache{
 		dict: dict, watch: dict.Watch(Reserved, gdict.OnlyFollowed()), logger: logger, asked: make(chan chan struct{}), done: make(chan struct{}),
-		orders: map[model.Unit]Order{}, reports: map[model.Unit][]*model.Report{}, awaited: map[model.Unit]chan struct{}{},
+		orders: map[model.Unit]Order{}, reports: map[model.Unit][]*record.Report{}, awaited: map[model.Unit]chan struct{}{},
 		members: map[model.Member]MemberRecord{}, leaving: map[model.Member]bool{}, wishes: map[uint64]Wish{}, events: map[uint64]model.Event{},
 	}
 	go c.follow()
@@ -176,10 +177,10 @@ func (c *Cache) wake(unit model.Unit) {
 }
 
 // report puts a report in the place of the former one.
-func (c *Cache) report(r *model.Report) {
+func (c *Cache) report(r *record.Report) {
 	unit := r.Instance.Unit
-	of := slices.DeleteFunc(c.reports[unit], func(was *model.Report) bool { return was.Member == r.Member && was.Instance == r.Instance })
-	if r.Phase != model.Unreported {
+	of := slices.DeleteFunc(c.reports[unit], func(was *record.Report) bool { return was.Member == r.Member && was.Instance == r.Instance })
+	if r.Phase != record.Unreported {
 		of = append(of, r)
 	}
 	put(c.reports, unit, of, len(of) > 0)
@@ -249,7 +250,7 @@ func (c *Cache) History() []model.Event {
 // A View is all records at one instant. Nobody may change what its pointers lead to.
 type View struct {
 	Orders     map[model.Unit]Order
-	Reports    []*model.Report // in no order
+	Reports    []*record.Report // in no order
 	Members    map[model.Member]MemberRecord
 	Membership Membership
 	Unreadable Unreadable

@@ -9,13 +9,14 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
 
 // An Order is what the dictionary has for a unit. One that was erased says nothing but its unit.
 type Order struct {
-	*model.Order
+	*record.Order
 	Rev    uint64 // of its last change
 	Erased bool
 	Term   lease.Term // that this member held when it learned of it: the order is to be obeyed under no other
@@ -38,8 +39,8 @@ type Wish struct {
 // counts. Nobody may change what the pointers lead to.
 type Changes struct {
 	Orders     []Order
-	Reports    []*model.Report // Unreported: it was taken back
-	Members    []MemberRecord  // without a digest: it was taken back
+	Reports    []*record.Report // Unreported: it was taken back
+	Members    []MemberRecord   // without a digest: it was taken back
 	Leaving    []Leaving
 	Wishes     []Wish
 	Events     []model.Event
@@ -137,7 +138,7 @@ func Read(records map[string][]byte) (c Changes, err error) {
 }
 
 func (c *Changes) addOrder(ev gdict.Event) error {
-	order, err := decode[model.Order](ev)
+	order, err := decode[record.Order](ev)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (c *Changes) addOrder(ev gdict.Event) error {
 }
 
 func (c *Changes) addReport(ev gdict.Event) error {
-	r, err := decode[model.Report](ev)
+	r, err := decode[record.Report](ev)
 	if err != nil {
 		return err
 	}

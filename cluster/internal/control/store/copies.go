@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -21,7 +22,7 @@ func MayAct(dict *gdict.Dict, unit model.Unit, epoch uint64) bool {
 	if !has {
 		return false
 	}
-	order, err := decode[model.Order](gdict.Event{Entry: entry})
+	order, err := decode[record.Order](gdict.Event{Entry: entry})
 	if err != nil {
 		return true
 	}

@@ -6,22 +6,23 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // migrateFirst decodes a record of format 1, which has orders and reports under today's keys. The stored record changes when the
 // leader next writes it. That format's list of members has another key, and is not read: each leader derives its own.
-func migrateFirst(value []byte, record any) error {
-	switch record := record.(type) {
-	case *model.Order:
+func migrateFirst(value []byte, into any) error {
+	switch into := into.(type) {
+	case *record.Order:
 		var old firstOrder
 		err := json.Unmarshal(value, &old)
-		*record = old.order()
+		*into = old.order()
 		return err
-	case *model.Report:
+	case *record.Report:
 		var old firstReport
 		err := json.Unmarshal(value, &old)
-		*record = model.Report{
+		*into = record.Report{
 			Member: old.member(), Instance: old.Instance, Phase: old.Phase, Role: old.Role, Epoch: old.Epoch,
 			Handover: old.Handover, Err: old.Err, Start: old.Start,
 		}
@@ -43,7 +44,7 @@ func (m firstMember) member() model.Member {
 type firstReport struct {
 	firstMember
 	Instance   model.Instance
-	Phase      model.Phase
+	Phase      record.Phase
 	Role       app.Role
 	Epoch      uint64
 	Handover   []byte
@@ -58,11 +59,11 @@ type firstActivation struct {
 	Handover map[string][]byte
 }
 
-func (a *firstActivation) activation() *model.Activation {
+func (a *firstActivation) activation() *record.Activation {
 	if a == nil {
 		return nil
 	}
-	return &model.Activation{Member: a.member(), Epoch: a.Epoch, Kind: a.Kind, From: a.From, Handover: a.Handover}
+	return &record.Activation{Member: a.member(), Epoch: a.Epoch, Kind: a.Kind, From: a.From, Handover: a.Handover}
 }
 
 type firstFailure struct {
@@ -85,8 +86,8 @@ type firstOrder struct {
 	LostAt           time.Time `json:"lost_at"`
 }
 
-func (old firstOrder) order() model.Order {
-	o := model.Order{
+func (old firstOrder) order() record.Order {
+	o := record.Order{
 		Unit: old.Group, Epoch: old.Epoch, Active: old.Active.activation(), Previous: old.Previous.activation(),
 		Quiesce: old.Quiesce, Target: old.Target.member(), LostAt: old.LostAt,
 	}
@@ -94,7 +95,7 @@ func (old firstOrder) order() model.Order {
 		o.Standby = append(o.Standby, m.member())
 	}
 	for _, f := range old.Failures {
-		o.Failures = append(o.Failures, model.Failure{Member: f.member(), Epoch: f.Epoch, Until: f.Until, Count: f.Count, Instance: f.Instance, Err: f.Err})
+		o.Failures = append(o.Failures, record.Failure{Member: f.member(), Epoch: f.Epoch, Until: f.Until, Count: f.Count, Instance: f.Instance, Err: f.Err})
 	}
 	return o
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 const (
@@ -21,12 +21,12 @@ func TestRecordsOfEveryFormatAreRead(t *testing.T) {
 		into         any
 		stored, want string
 	}{
-		{new(model.Order), firstOrderText, `{"unit":"g","epoch":3,"active":{"member":"b1/7","epoch":3,"kind":"takeover","from":"a1","handover":{"db":"AQ=="}},` +
+		{new(record.Order), firstOrderText, `{"unit":"g","epoch":3,"active":{"member":"b1/7","epoch":3,"kind":"takeover","from":"a1","handover":{"db":"AQ=="}},` +
 			`"previous":{"member":"a1/1","epoch":2,"kind":"normal"},"quiesce":true,"target":"a1/1","standby":["a1/1"],"failures":[{"member":"c1/2",` +
 			`"epoch":1,"until":"2026-01-01T00:00:00Z","count":2,"instance":"g/db","err":"no disk"}],"lost_at":"2026-01-02T00:00:00Z"}`},
-		{new(model.Report), firstReportText, `{"member":"a1/1","instance":"g/db","phase":"quiesced","role":"active","epoch":2,"handover":"AQ==","err":"e","start":"normal"}`},
-		{new(model.Order), `{"format":2,"unit":"g","epoch":4,"optional":1}`, `{"unit":"g","epoch":4}`},
-		{new(model.Order), lookalike, lookalike},
+		{new(record.Report), firstReportText, `{"member":"a1/1","instance":"g/db","phase":"quiesced","role":"active","epoch":2,"handover":"AQ==","err":"e","start":"normal"}`},
+		{new(record.Order), `{"format":2,"unit":"g","epoch":4,"optional":1}`, `{"unit":"g","epoch":4}`},
+		{new(record.Order), lookalike, lookalike},
 	} {
 		if err := unmarshal([]byte(c.stored), c.into); err != nil || encode(c.into) != c.want {
 			t.Errorf("%s (%v)\n got %s\nwant %s", c.stored, err, encode(c.into), c.want)
@@ -61,7 +61,7 @@ func FuzzMigration(f *testing.F) {
 	f.Add(firstOrderText)
 	f.Add(firstReportText)
 	f.Fuzz(func(t *testing.T, text string) {
-		var o model.Order
+		var o record.Order
 		if unmarshal([]byte(text), &o) != nil {
 			return
 		}

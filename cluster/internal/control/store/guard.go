@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
 )
@@ -40,7 +41,7 @@ func stillActive(entry gdict.Entry, epoch uint64) error {
 	if entry.Rev == 0 {
 		return fmt.Errorf("%w: the unit has no order any more", app.ErrNotActive)
 	}
-	order, err := decode[model.Order](gdict.Event{Entry: entry})
+	order, err := decode[record.Order](gdict.Event{Entry: entry})
 	if err != nil {
 		return err
 	}

@@ -5,24 +5,24 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 func TestOnlyTheActiveOneWrites(t *testing.T) {
-	first, second := &model.Activation{Member: a1, Epoch: 1}, &model.Activation{Member: b1, Epoch: 2}
+	first, second := &record.Activation{Member: a1, Epoch: 1}, &record.Activation{Member: b1, Epoch: 2}
 	for _, c := range []struct {
 		name  string
 		role  app.Role
-		order *model.Order
+		order *record.Order
 		may   bool
 	}{
-		{"it is active", app.Active, &model.Order{Epoch: 1, Active: first}, true},
-		{"it hands over", app.Active, &model.Order{Epoch: 1, Active: first, Quiesce: true, Target: b1}, true},
-		{"it has to end before another is made active", app.Active, &model.Order{Epoch: 1, Previous: first}, true},
-		{"another is active", app.Active, &model.Order{Epoch: 2, Active: second, Previous: first}, false},
-		{"another had to end since", app.Active, &model.Order{Epoch: 2, Previous: second}, false},
+		{"it is active", app.Active, &record.Order{Epoch: 1, Active: first}, true},
+		{"it hands over", app.Active, &record.Order{Epoch: 1, Active: first, Quiesce: true, Target: b1}, true},
+		{"it has to end before another is made active", app.Active, &record.Order{Epoch: 1, Previous: first}, true},
+		{"another is active", app.Active, &record.Order{Epoch: 2, Active: second, Previous: first}, false},
+		{"another had to end since", app.Active, &record.Order{Epoch: 2, Previous: second}, false},
 		{"the unit is gone", app.Active, nil, false},
-		{"it stands by", app.Standby, &model.Order{Epoch: 1, Active: first}, false},
+		{"it stands by", app.Standby, &record.Order{Epoch: 1, Active: first}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dict, _ := open(t)

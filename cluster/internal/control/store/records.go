@@ -8,14 +8,15 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // A Membership is what the leader knows of the members and of the units as a whole, for everybody to read.
 type Membership struct {
-	Members []model.MemberStatus `json:"members"`
-	Alarms  []model.Alarm        `json:"alarms,omitempty"`
-	More    int                  `json:"more,omitempty"` // alarms that were left out
+	Members []record.MemberStatus `json:"members"`
+	Alarms  []model.Alarm         `json:"alarms,omitempty"`
+	More    int                   `json:"more,omitempty"` // alarms that were left out
 	// Features has the names of members by the features that they announced last, joined by spaces. It outlives their processes.
 	Features map[string][]string `json:"features,omitempty"`
 	// Crashes counts the recent crashes of members.
@@ -33,11 +34,11 @@ const (
 
 // A MemberRecord is what a member says of itself to all others. Without a Digest it has said nothing.
 type MemberRecord struct {
-	Member  model.Member   `json:"member"`
-	Digest  string         `json:"digest"`            // of the specification that it runs by
-	Version uint64         `json:"version,omitempty"` // of it
-	Odd     []string       `json:"odd,omitempty"`     // changes that its controllers made and should not know: a bug
-	Program *model.Program `json:"program,omitempty"`
+	Member  model.Member    `json:"member"`
+	Digest  string          `json:"digest"`            // of the specification that it runs by
+	Version uint64          `json:"version,omitempty"` // of it
+	Odd     []string        `json:"odd,omitempty"`     // changes that its controllers made and should not know: a bug
+	Program *record.Program `json:"program,omitempty"`
 
 	File     string `json:"file,omitempty"`      // the digest of the specification that it was started with; empty if it had none
 	JoinedAt uint64 `json:"joined_at,omitempty"` // the first version that it ran by; zero from a release that does not tell its file
@@ -67,7 +68,7 @@ func (r Record) String() string {
 }
 
 // OrderRecord stores an order if the one that it was planned from is still there. An empty one is erased.
-func OrderRecord(o *model.Order, from Order) Record {
+func OrderRecord(o *record.Order, from Order) Record {
 	r := Record{Key: orderKey(o.Unit), Guarded: true, Rev: from.Rev}
 	if !o.Empty() {
 		r.Value = encode(o)
@@ -90,12 +91,12 @@ func MembershipRecord(m Membership, rev uint64) Record {
 }
 
 // ReportRecord stores a report. One that is not known takes back what the instance's member has said of it.
-func ReportRecord(r *model.Report) Record {
-	record := Record{Key: reportKey(r.Member, r.Instance)}
-	if r.Phase != model.Unreported {
-		record.Value = encode(r)
+func ReportRecord(r *record.Report) Record {
+	stored := Record{Key: reportKey(r.Member, r.Instance)}
+	if r.Phase != record.Unreported {
+		stored.Value = encode(r)
 	}
-	return record
+	return stored
 }
 
 // SelfRecord stores what a member says of itself, or takes it back if that is nothing.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
@@ -79,22 +80,22 @@ func IsPausedByRestore(view gdict.View) bool {
 
 // restoredOrder keeps the last active as Previous, so that its end does not count as a failure. It has no standbys, because a
 // pause would let them take over. What it says about data is marked as possibly old.
-func restoredOrder(o model.Order) model.Order {
+func restoredOrder(o record.Order) record.Order {
 	if o.Active, o.Previous = nil, cmp.Or(o.Active, o.Previous); o.Previous != nil {
 		o.Previous.Handover, o.Cause = nil, "the cluster was restored"
 	}
 	if o.Service != nil && slices.ContainsFunc(slices.Collect(maps.Values(o.Service.Marks)), namesData) {
 		s := *o.Service
-		s.Restored, s.Restart = true, model.Crash{}
+		s.Restored, s.Restart = true, record.Crash{}
 		o.Service = &s
 	}
-	o.Standby, o.Absent, o.Renewal, o.Renews = nil, nil, model.Renewal{}, false
+	o.Standby, o.Absent, o.Renewal, o.Renews = nil, nil, record.Renewal{}, false
 	o.Quiesce, o.Target, o.MoveTo, o.LostAt = false, model.Member{}, model.Member{}, time.Time{}
 	return o
 }
 
 // namesData says whether the copies of an application can be compared without the record.
-func namesData(m model.Mark) bool { return m.Database != "" || m.Peak.History != "" }
+func namesData(m record.Mark) bool { return m.Database != "" || m.Peak.History != "" }
 
 func restoreWishes(records map[string][]byte, wishes []Wish, why string, now time.Time) error {
 	for _, w := range wishes {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	_ "github.com/gendac/gendac/bench/seeded"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
@@ -58,15 +59,15 @@ func written(t *testing.T, w Writer, records ...Record) []Outcome {
 func TestWhatIsWrittenIsInTheCache(t *testing.T) {
 	dict, cache := open(t)
 	feed := cache.Feed(Everything, func() {})
-	order := &model.Order{Unit: unit("billing/3"), Epoch: 2, Active: &model.Activation{Member: a1, Epoch: 2, Apps: []string{"bill"}}, Standby: []model.Member{b1}}
-	report := &model.Report{Member: a1, Instance: model.Instance{Unit: order.Unit, App: "bill"}, Phase: model.Running, Role: app.Active, Epoch: 2}
+	order := &record.Order{Unit: unit("billing/3"), Epoch: 2, Active: &record.Activation{Member: a1, Epoch: 2, Apps: []string{"bill"}}, Standby: []model.Member{b1}}
+	report := &record.Report{Member: a1, Instance: model.Instance{Unit: order.Unit, App: "bill"}, Phase: record.Running, Role: app.Active, Epoch: 2}
 	self := MemberRecord{Member: b1, Digest: "5ca1ab1e", Version: 3}
-	membership := Membership{Members: []model.MemberStatus{{Member: a1, State: model.Up}}, Alarms: []model.Alarm{{Unit: order.Unit, Name: "x", Why: "y"}}}
+	membership := Membership{Members: []record.MemberStatus{{Member: a1, State: model.Up}}, Alarms: []model.Alarm{{Unit: order.Unit, Name: "x", Why: "y"}}}
 	rev := written(t, dict, OrderRecord(order, Order{}), ReportRecord(report), SelfRecord(self), LeavingRecord(a1), MembershipRecord(membership, 0))[0].Rev
 	cache.CatchUp()
 	got := feed.Take()
 	want := View{
-		Orders: map[model.Unit]Order{order.Unit: {Order: order, Rev: rev, Term: got.Orders[0].Term}}, Reports: []*model.Report{report},
+		Orders: map[model.Unit]Order{order.Unit: {Order: order, Rev: rev, Term: got.Orders[0].Term}}, Reports: []*record.Report{report},
 		Members: map[model.Member]MemberRecord{b1: self}, Membership: membership,
 	}
 	if v := cache.View(); !reflect.DeepEqual(v, want) {
@@ -79,7 +80,7 @@ func TestWhatIsWrittenIsInTheCache(t *testing.T) {
 	if v := cache.View(unit("till")); !reflect.DeepEqual(v, want) {
 		t.Errorf("of another unit the cache has %+v, want %+v", v, want)
 	}
-	if !reflect.DeepEqual(got.Reports, []*model.Report{report}) || got.Leaving[0] != (Leaving{a1, true}) || got.Membership.Rev != rev || !reflect.DeepEqual(got.Members[0], self) {
+	if !reflect.DeepEqual(got.Reports, []*record.Report{report}) || got.Leaving[0] != (Leaving{a1, true}) || got.Membership.Rev != rev || !reflect.DeepEqual(got.Members[0], self) {
 		t.Errorf("the feed has %+v", got)
 	}
 	written(t, dict, append(Forget(a1), Record{Key: orderKey(order.Unit)}, SelfRecord(MemberRecord{Member: b1}))...)
@@ -91,7 +92,7 @@ func TestWhatIsWrittenIsInTheCache(t *testing.T) {
 	if o := got.Orders[0]; !o.Erased || o.Unit != order.Unit || o.Epoch != 0 || OrderRecord(order, o).Rev != 0 {
 		t.Errorf("the order that was erased is %+v", o)
 	}
-	if r := got.Reports[0]; r.Phase != model.Unreported || r.Member != a1 || r.Instance != report.Instance {
+	if r := got.Reports[0]; r.Phase != record.Unreported || r.Member != a1 || r.Instance != report.Instance {
 		t.Errorf("the report that was taken back is %+v", r)
 	}
 	if got.Leaving[0] != (Leaving{a1, false}) || got.Members[0].Digest != "" || got.Members[0].Member != b1 {
@@ -113,7 +114,7 @@ func TestAFeedAddsUpToTheCache(t *testing.T) {
 			case 0:
 				feeds = append(feeds, cache.Feed(Everything, func() {}))
 				seen = append(seen, &Cache{
-					orders: map[model.Unit]Order{}, reports: map[model.Unit][]*model.Report{},
+					orders: map[model.Unit]Order{}, reports: map[model.Unit][]*record.Report{},
 					members: map[model.Member]MemberRecord{}, leaving: map[model.Member]bool{},
 				})
 			case 1:
@@ -121,8 +122,8 @@ func TestAFeedAddsUpToTheCache(t *testing.T) {
 					collect(rapid.IntRange(0, len(feeds)-1).Draw(t, "feed"))
 				}
 			default:
-				r := model.Report{Member: a1, Instance: model.Instance{Unit: unit("g"), App: fmt.Sprint(rapid.IntRange(0, 5).Draw(t, "app"))}, Epoch: rapid.Uint64().Draw(t, "epoch")}
-				r.Phase = rapid.SampledFrom([]model.Phase{model.Unreported, model.Running}).Draw(t, "phase")
+				r := record.Report{Member: a1, Instance: model.Instance{Unit: unit("g"), App: fmt.Sprint(rapid.IntRange(0, 5).Draw(t, "app"))}, Epoch: rapid.Uint64().Draw(t, "epoch")}
+				r.Phase = rapid.SampledFrom([]record.Phase{record.Unreported, record.Running}).Draw(t, "phase")
 				if o := Write(context.Background(), dict, []Record{ReportRecord(&r)})[0]; o.Err != nil {
 					t.Fatal(o.Err)
 				}
@@ -145,7 +146,7 @@ func TestAFeedRingsOnce(t *testing.T) {
 	all, orders := 0, 0
 	everything := cache.Feed(Everything, func() { all++ })
 	only := cache.Feed(OnlyOrders, func() { orders++ })
-	report := ReportRecord(&model.Report{Member: a1, Instance: model.Instance{Unit: unit("g"), App: "x"}, Phase: model.Running})
+	report := ReportRecord(&record.Report{Member: a1, Instance: model.Instance{Unit: unit("g"), App: "x"}, Phase: record.Running})
 	for range 2 {
 		written(t, dict, report)
 		cache.CatchUp()
@@ -154,7 +155,7 @@ func TestAFeedRingsOnce(t *testing.T) {
 		t.Errorf("%d and %d rings", all, orders)
 	}
 	everything.Take()
-	written(t, dict, report, OrderRecord(&model.Order{Unit: unit("g"), Epoch: 1}, Order{}))
+	written(t, dict, report, OrderRecord(&record.Order{Unit: unit("g"), Epoch: 1}, Order{}))
 	cache.CatchUp()
 	if changes := only.Take(); all != 2 || orders != 1 || len(changes.Orders) != 1 || len(changes.Reports) != 0 {
 		t.Errorf("%d and %d rings, and %+v", all, orders, changes)
@@ -164,10 +165,10 @@ func TestAFeedRingsOnce(t *testing.T) {
 // TestAnOrderThatHasChangedIsNotErased: a leader may take a unit for stopped that has begun again since.
 func TestAnOrderThatHasChangedIsNotErased(t *testing.T) {
 	dict, cache := open(t)
-	active := &model.Order{Unit: unit("g"), Epoch: 1}
+	active := &record.Order{Unit: unit("g"), Epoch: 1}
 	first := written(t, dict, OrderRecord(active, Order{}))[0].Rev
 	again := written(t, dict, OrderRecord(active, Order{Rev: first}))[0].Rev
-	erased := OrderRecord(&model.Order{Unit: unit("g")}, Order{Rev: first})
+	erased := OrderRecord(&record.Order{Unit: unit("g")}, Order{Rev: first})
 	other := Record{Key: "other", Value: "1"}
 	outcomes := Write(t.Context(), dict, []Record{erased, other})
 	if cache.CatchUp(); !errors.Is(outcomes[0].Err, gdict.ErrConflict) || outcomes[1].Err != nil || len(cache.View().Orders) != 1 {
@@ -183,7 +184,7 @@ func TestAnOrderThatHasChangedIsNotErased(t *testing.T) {
 // TestARecordThatIsRefusedDoesNotKeepTheOthersOut: one is too large, one was changed by somebody else.
 func TestARecordThatIsRefusedDoesNotKeepTheOthersOut(t *testing.T) {
 	dict, _ := open(t, gdict.MaxValue(400))
-	first := OrderRecord(&model.Order{Unit: unit("first"), Epoch: 1}, Order{})
+	first := OrderRecord(&record.Order{Unit: unit("first"), Epoch: 1}, Order{})
 	written(t, dict, first)
 	large := Record{Key: "large", Value: strings.Repeat("x", 401)}
 	outcomes := Write(t.Context(), dict, []Record{{Key: "a", Value: "1"}, large, first, {Key: "b", Value: "2"}})
@@ -262,7 +263,7 @@ func longestName(t *testing.T) string {
 func TestWhatIsPublishedOfManyUnitsFitsIntoItsRecord(t *testing.T) {
 	var m Membership
 	for i := range 50 {
-		m.Members = append(m.Members, model.MemberStatus{Member: model.Member{Name: fmt.Sprintf("m%d", i), Incarnation: 1}, State: model.Up})
+		m.Members = append(m.Members, record.MemberStatus{Member: model.Member{Name: fmt.Sprintf("m%d", i), Incarnation: 1}, State: model.Up})
 	}
 	for i := range 10_000 {
 		m.Alarms = append(m.Alarms, model.Alarm{Unit: model.Unit{Group: strings.Repeat("g", 400)}, Name: "no-candidate", Why: fmt.Sprint(i, strings.Repeat("\x01", 10_000))})

@@ -3,7 +3,7 @@ package store
 import (
 	"context"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -26,12 +26,12 @@ func ThinParts(member string) []gdict.Part {
 func OrderKeys(group string) string { return orderKeys + group }
 
 // FirstOrders returns the readable ones of the first orders by key. A thin member asks a server, and does not begin to follow them.
-func FirstOrders(ctx context.Context, view gdict.View, limit int) (orders []model.Order, _ error) {
+func FirstOrders(ctx context.Context, view gdict.View, limit int) (orders []record.Order, _ error) {
 	for entry, err := range view.ScanContext(ctx, gdict.Range{Prefix: orderKeys, Limit: limit}) {
 		if err != nil {
 			return nil, err
 		}
-		if order, err := decode[model.Order](gdict.Event{Entry: entry}); err == nil {
+		if order, err := decode[record.Order](gdict.Event{Entry: entry}); err == nil {
 			orders = append(orders, order)
 		}
 	}

@@ -21,8 +21,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/driver"
-	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -37,7 +37,7 @@ func run(action string, a spec.Application) error {
 	preflight := strings.HasPrefix(action, "preflight")
 	switch {
 	case err != nil && preflight:
-		return json.NewEncoder(os.Stdout).Encode(model.Preflight{Problem: err.Error()})
+		return json.NewEncoder(os.Stdout).Encode(record.Preflight{Problem: err.Error()})
 	case err != nil && action == "start":
 		return driver.Final(err)
 	case err != nil:

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -21,15 +22,15 @@ const (
 
 // preflight checks what a start would, and changes nothing. With prepared, the resource needs what another sets up first, so only
 // the agent's metadata is checked.
-func (r *resource) preflight(prepared bool) model.Preflight {
+func (r *resource) preflight(prepared bool) record.Preflight {
 	ctx, cancel := context.WithTimeout(context.Background(), preflightWithin)
 	defer cancel()
 	file, err := r.state.take(ctx, inspecting)
 	if err != nil {
-		return model.Preflight{}
+		return record.Preflight{}
 	}
 	defer file.Close()
-	var found model.Preflight
+	var found record.Preflight
 	m, err := r.describe(ctx, inspecting)
 	if err == nil {
 		found.Timeouts = m.timeouts()

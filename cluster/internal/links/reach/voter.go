@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -26,7 +27,7 @@ const (
 type Cluster struct {
 	Self     string
 	Group    *genleader.Group
-	Members  func() []model.MemberStatus // as the leader has stored them
+	Members  func() []record.MemberStatus // as the leader has stored them
 	MayLead  func(name string) bool
 	IsLinked func(name string) bool
 	// Ask asks a member, on a new connection, whether it has a leader.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -102,7 +103,7 @@ func starvation(o admin.Overview, members []admin.Checkup) (_ admin.Alarm, found
 func inTransition(o admin.Overview) []admin.Alarm {
 	var phases []string
 	for _, c := range o.Phases {
-		if !slices.Contains([]string{model.Running.String(), model.Idle.String(), model.Completed.String()}, c.Phase) {
+		if !slices.Contains([]string{record.Running.String(), record.Idle.String(), record.Completed.String()}, c.Phase) {
 			phases = append(phases, fmt.Sprintf("%d %s", c.Units, c.Phase))
 		}
 	}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 // selects says whether a unit is selected.
@@ -104,7 +104,7 @@ func countInGroup(o *admin.Overview, unit admin.Group) {
 	}
 	c := &o.Groups[len(o.Groups)-1]
 	c.Units++
-	if unit.Phase == model.Running.String() {
+	if unit.Phase == record.Running.String() {
 		c.Running++
 	}
 	if len(unit.Standby) > 0 {
@@ -126,7 +126,7 @@ func checkSelection(s admin.Selection, status admin.Status) error {
 	if s.Member != "" && !slices.ContainsFunc(status.Members, func(m admin.Member) bool { return m.Name == s.Member }) {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownMember, s.Member)
 	}
-	if phase := model.Unreported; s.Phase != "" && phase.UnmarshalText([]byte(s.Phase)) != nil {
+	if phase := record.Unreported; s.Phase != "" && phase.UnmarshalText([]byte(s.Phase)) != nil {
 		return fmt.Errorf("%w: phase %q: want idle, starting, running, quiescing, quiesced, stopping, failed, completed or unknown", admin.ErrBadRequest, s.Phase)
 	}
 	return nil

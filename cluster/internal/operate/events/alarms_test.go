@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -34,7 +35,7 @@ func TestAMemberIsInItsStateSinceThatWasTold(t *testing.T) {
 	l, tell := NewLog(time.Now), newTeller()
 	for minute, state := range []model.MemberState{model.Up, model.Suspect, model.Dead, model.Dead} {
 		now := at.Add(time.Duration(minute) * time.Minute)
-		published := store.Published{Membership: store.Membership{Members: []model.MemberStatus{{Member: a1, State: model.Up}, {Member: b1, State: state}}}}
+		published := store.Published{Membership: store.Membership{Members: []record.MemberStatus{{Member: a1, State: model.Up}, {Member: b1, State: state}}}}
 		l.add(tell.take(&store.Changes{Membership: &published}, now), uint64(minute), uint64(minute), now)
 	}
 	if got, want := l.Members(), map[string]time.Time{"b1": at.Add(2 * time.Minute)}; !maps.Equal(got, want) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -19,9 +20,9 @@ func BenchmarkAFailoverOf3333Units(b *testing.B) {
 		var c store.Changes
 		for i := range 3333 {
 			unit, holder := model.Unit{Group: "billing", Copy: fmt.Sprint(i)}, model.Member{Name: "a1", Incarnation: epoch}
-			active := &model.Activation{Member: holder, Epoch: epoch, Kind: app.Failover, From: "b1", Why: "b1 is dead", Apps: []string{"bill"}}
-			c.Orders = append(c.Orders, store.Order{Order: &model.Order{Unit: unit, Epoch: epoch, Active: active}})
-			c.Reports = append(c.Reports, &model.Report{Member: holder, Instance: model.Instance{Unit: unit, App: "bill"}, Phase: model.Running, Role: app.Active, Epoch: epoch})
+			active := &record.Activation{Member: holder, Epoch: epoch, Kind: app.Failover, From: "b1", Why: "b1 is dead", Apps: []string{"bill"}}
+			c.Orders = append(c.Orders, store.Order{Order: &record.Order{Unit: unit, Epoch: epoch, Active: active}})
+			c.Reports = append(c.Reports, &record.Report{Member: holder, Instance: model.Instance{Unit: unit, App: "bill"}, Phase: record.Running, Role: app.Active, Epoch: epoch})
 		}
 		b.StartTimer()
 		l.add(t.take(&c, start), epoch, epoch, start)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -17,7 +18,7 @@ import (
 type teller struct {
 	began   bool // it knows how everything was before
 	units   map[model.Unit]*told
-	members map[string]model.MemberStatus
+	members map[string]record.MemberStatus
 	alarms  map[model.Alarm]string // without the reason, which is the value
 	wishes  map[uint64]model.Wish
 	version uint64
@@ -29,13 +30,13 @@ type teller struct {
 
 // told is what was told of a unit.
 type told struct {
-	order   *model.Order
+	order   *record.Order
 	starts  []string // applications that have yet to run under the order's activation
 	failure string   // the latest
 }
 
 func newTeller() *teller {
-	return &teller{units: map[model.Unit]*told{}, members: map[string]model.MemberStatus{}, alarms: map[model.Alarm]string{}, wishes: map[uint64]model.Wish{}}
+	return &teller{units: map[model.Unit]*told{}, members: map[string]record.MemberStatus{}, alarms: map[model.Alarm]string{}, wishes: map[uint64]model.Wish{}}
 }
 
 // take returns what has happened, causes before what follows from them. Of the first changes, which are everything that there is, it returns
@@ -86,16 +87,16 @@ func (t *teller) tell(o model.Occurrence) {
 	t.out = append(t.out, o)
 }
 
-// short is model.OneLine, which most texts are already.
+// short is record.OneLine, which most texts are already.
 func short(text string) string {
 	if len(text) <= 100 && !strings.ContainsAny(text, "\r\n\t") {
 		return text
 	}
-	return model.OneLine(text)
+	return record.OneLine(text)
 }
 
-func (t *teller) membership(members []model.MemberStatus) {
-	known := make(map[string]model.MemberStatus, len(members))
+func (t *teller) membership(members []record.MemberStatus) {
+	known := make(map[string]record.MemberStatus, len(members))
 	for _, m := range members {
 		if latest, twice := known[m.Member.Name]; !twice || m.Member.Incarnation > latest.Member.Incarnation {
 			known[m.Member.Name] = m

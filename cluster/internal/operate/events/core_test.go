@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -45,15 +46,15 @@ func add(c *store.Changes, line string) error {
 	read := func(v any) error { return json.Unmarshal([]byte(text), v) }
 	switch kind {
 	case "order":
-		o := &model.Order{}
+		o := &record.Order{}
 		c.Orders = append(c.Orders, store.Order{Order: o})
 		return read(o)
 	case "gone":
-		o := &model.Order{}
+		o := &record.Order{}
 		c.Orders = append(c.Orders, store.Order{Order: o, Erased: true})
 		return o.Unit.UnmarshalText([]byte(text))
 	case "report":
-		r := &model.Report{}
+		r := &record.Report{}
 		c.Reports = append(c.Reports, r)
 		return read(r)
 	case "wish":

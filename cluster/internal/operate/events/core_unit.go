@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // nothing is the order of a unit that has none.
-var nothing = &model.Order{}
+var nothing = &record.Order{}
 
 // order tells what is new for the active of a unit.
 func (t *teller) order(o store.Order) {
@@ -43,12 +44,12 @@ func (t *teller) order(o store.Order) {
 }
 
 // report tells that a unit runs, once all its applications do, and that one has failed.
-func (t *teller) report(r *model.Report) {
+func (t *teller) report(r *record.Report) {
 	u := t.units[r.Instance.Unit]
 	if u == nil {
 		return
 	}
-	if r.Phase == model.Failed {
+	if r.Phase == record.Failed {
 		if failure := r.Member.String() + r.Instance.App + r.Err; failure != u.failure {
 			u.failure = failure
 			t.tell(model.Occurrence{Kind: model.InstanceFailed, Units: of(r.Instance.Unit), Member: r.Member.Name, What: r.Instance.App + " has failed on " + r.Member.Name, Why: r.Err})
@@ -56,7 +57,7 @@ func (t *teller) report(r *model.Report) {
 		return
 	}
 	a := u.order.Active
-	if a == nil || r.Phase != model.Running || r.Role != app.Active || r.Member != a.Member || r.Epoch != a.Epoch {
+	if a == nil || r.Phase != record.Running || r.Role != app.Active || r.Member != a.Member || r.Epoch != a.Epoch {
 		return
 	}
 	u.failure = ""

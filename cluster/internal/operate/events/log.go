@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -104,7 +105,7 @@ func (l *Log) add(occurred []model.Occurrence, through, latest uint64, now time.
 }
 
 // retain forgets the members that the cluster has forgotten.
-func (l *Log) retain(members []model.MemberStatus) {
+func (l *Log) retain(members []record.MemberStatus) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	kept := make(map[string]time.Time, len(members))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -62,7 +63,7 @@ func (u unitRow) On(member string) string {
 	switch {
 	case u.Lost == member:
 		return "lost"
-	case u.Active == member && u.Phase == model.Running.String():
+	case u.Active == member && u.Phase == record.Running.String():
 		return "active"
 	case u.Active == member:
 		return u.Phase
@@ -70,7 +71,7 @@ func (u unitRow) On(member string) string {
 		return ""
 	}
 	for _, i := range u.Instances {
-		if i.Member == member && i.Phase != model.Running.String() && i.Phase != model.Idle.String() {
+		if i.Member == member && i.Phase != record.Running.String() && i.Phase != record.Idle.String() {
 			return i.Phase
 		}
 	}
@@ -96,7 +97,7 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 		o.NoMatch = err
 	case err != nil:
 		return nil, err
-	case all.Units == 1 && len(o.Rows) == 1 && o.Rows[0].Phase == model.Running.String() && all.Status.Leader != "":
+	case all.Units == 1 && len(o.Rows) == 1 && o.Rows[0].Phase == record.Running.String() && all.Status.Leader != "":
 		o.Verdict = o.Rows[0].Name + " is active on " + o.Rows[0].Active
 	}
 	if !o.Filtered && v.Q("after") == "" {
@@ -164,9 +165,9 @@ func verdict(o admin.Overview) (tone, text string) {
 	running, completed := 0, 0
 	for _, c := range o.Phases {
 		switch c.Phase {
-		case model.Running.String():
+		case record.Running.String():
 			running = c.Units
-		case model.Completed.String():
+		case record.Completed.String():
 			completed = c.Units
 		}
 	}

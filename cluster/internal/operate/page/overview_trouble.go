@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 )
 
 // troubledUnits returns at most one page of units that need a look: those that the most urgent alarms name, then those that do not run.
@@ -33,7 +33,7 @@ func troubleSelections(all admin.Overview) (selections []admin.Selection) {
 		}
 	}
 	for _, c := range all.Phases {
-		if c.Phase != model.Running.String() && c.Phase != model.Completed.String() {
+		if c.Phase != record.Running.String() && c.Phase != record.Completed.String() {
 			selections = append(selections, admin.Selection{Phase: c.Phase})
 		}
 	}

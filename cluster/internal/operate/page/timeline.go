@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -64,7 +65,7 @@ type stage struct {
 // stagesOf divides the move that led to the present activation. It compares no clocks of different members: each stage is measured by one
 // member, and the order is that of cause and effect. The leader's stage is what is left of the outage.
 func stagesOf(now admin.Group, outages []outage, journals []journal) []stage {
-	if len(outages) == 0 || now.Phase != model.Running.String() {
+	if len(outages) == 0 || now.Phase != record.Running.String() {
 		return nil
 	}
 	e := outages[0].Event

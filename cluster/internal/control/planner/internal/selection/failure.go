@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -18,7 +19,7 @@ const (
 
 // waitedOut returns how long a failure is waited out, if never longer than limit. The first loss of a process costs
 // nothing: a machine that has failed once gets its groups back when it returns.
-func waitedOut(f model.Failure, limit time.Duration) time.Duration {
+func waitedOut(f record.Failure, limit time.Duration) time.Duration {
 	count := f.Count
 	if f.Lost {
 		count--
@@ -34,16 +35,16 @@ func waitedOut(f model.Failure, limit time.Duration) time.Duration {
 }
 
 // Backoff returns how long a failure keeps its member from being chosen.
-func Backoff(f model.Failure) time.Duration { return waitedOut(f, MaxBackoff) }
+func Backoff(f record.Failure) time.Duration { return waitedOut(f, MaxBackoff) }
 
 // PreferAgain returns from when on a healthy active may be moved to where a failure was.
-func PreferAgain(f model.Failure) time.Time {
+func PreferAgain(f record.Failure) time.Time {
 	return f.Until.Add(waitedOut(f, maxPreference) - Backoff(f))
 }
 
 // LongAgo returns from when on the failure of a member that is not tried again no longer counts for the row. A machine may take long to
 // start again after its process was lost, so that counts for as long as the longest wait.
-func LongAgo(f model.Failure) time.Time {
+func LongAgo(f record.Failure) time.Time {
 	if f.Lost {
 		return PreferAgain(f).Add(maxPreference)
 	}
@@ -52,8 +53,8 @@ func LongAgo(f model.Failure) time.Time {
 
 // Count adds a failure to the row of its member, of which only the latest is kept. It returns the new list, which reuses the old one,
 // and the failure with its count and time. A retry during the member's back-off does not prolong that back-off.
-func Count(failures []model.Failure, f model.Failure, now time.Time) ([]model.Failure, model.Failure) {
-	if i := slices.IndexFunc(failures, func(was model.Failure) bool { return was.Member.Name == f.Member.Name }); i >= 0 {
+func Count(failures []record.Failure, f record.Failure, now time.Time) ([]record.Failure, record.Failure) {
+	if i := slices.IndexFunc(failures, func(was record.Failure) bool { return was.Member.Name == f.Member.Name }); i >= 0 {
 		was := failures[i]
 		f.Count, f.Active = was.Count, f.Active || was.Active
 		if bans(&was, f.Member, now) && !f.Lost && f.Epoch > was.Epoch {
@@ -66,13 +67,13 @@ func Count(failures []model.Failure, f model.Failure, now time.Time) ([]model.Fa
 	f.Count++
 	f.Until = now.Add(Backoff(f))
 	failures = append(failures, f)
-	slices.SortFunc(failures, func(a, b model.Failure) int { return a.Member.Compare(b.Member) })
+	slices.SortFunc(failures, func(a, b record.Failure) int { return a.Member.Compare(b.Member) })
 	return failures, f
 }
 
 // Tried reports whether an order gives a member something to do, in whatever process.
-func Tried(o *model.Order, name string) bool {
-	holds := func(a *model.Activation) bool { return a != nil && a.Member.Name == name }
+func Tried(o *record.Order, name string) bool {
+	holds := func(a *record.Activation) bool { return a != nil && a.Member.Name == name }
 	standsBy := slices.ContainsFunc(o.Standby, func(s model.Member) bool { return s.Name == name })
 	return o.Target.Name == name || standsBy || holds(o.Active) || holds(o.Previous)
 }
@@ -91,7 +92,7 @@ const (
 
 // Lapse reports whether a failure still counts. madeUp is when the unit will have been well there for long enough; zero if it does not
 // run there. While the member is being tried the failure is kept, and a new process of the member does not end it.
-func (u *Unit) Lapse(f model.Failure, madeUp time.Time) Lapse {
+func (u *Unit) Lapse(f record.Failure, madeUp time.Time) Lapse {
 	switch present := u.Pool.Definition; {
 	case u.Roster.States[f.Member] == model.Left:
 		return MemberLeft
@@ -109,17 +110,17 @@ func (u *Unit) Lapse(f model.Failure, madeUp time.Time) Lapse {
 }
 
 // Failure returns what is remembered of a member, in whatever process it failed.
-func (u *Unit) Failure(name string) (model.Failure, bool) {
+func (u *Unit) Failure(name string) (record.Failure, bool) {
 	for i := range u.Order.Failures {
 		if f := &u.Order.Failures[i]; f.Member.Name == name {
 			return *f, true
 		}
 	}
-	return model.Failure{}, false
+	return record.Failure{}, false
 }
 
 // Avoided returns the failure for which a process gets no place for now.
-func (u *Unit) Avoided(member model.Member) (*model.Failure, bool) {
+func (u *Unit) Avoided(member model.Member) (*record.Failure, bool) {
 	for i := range u.Order.Failures {
 		if f := &u.Order.Failures[i]; bans(f, member, u.Now) && member != u.Retried {
 			return f, true
@@ -128,14 +129,14 @@ func (u *Unit) Avoided(member model.Member) (*model.Failure, bool) {
 	return nil, false
 }
 
-func bans(f *model.Failure, member model.Member, now time.Time) bool {
+func bans(f *record.Failure, member model.Member, now time.Time) bool {
 	return f.Member == member && !f.Lost && now.Before(f.Until)
 }
 
 // NextRetry returns the process to try if only back-offs keep a unit from having a successor: the one that was tried longest ago.
 func (u *Unit) NextRetry() (model.Member, bool) {
 	supposed := *u
-	byAge := slices.SortedStableFunc(slices.Values(u.Order.Failures), func(a, b model.Failure) int { return cmp.Compare(a.Epoch, b.Epoch) })
+	byAge := slices.SortedStableFunc(slices.Values(u.Order.Failures), func(a, b record.Failure) int { return cmp.Compare(a.Epoch, b.Epoch) })
 	for _, f := range byAge {
 		supposed.Retried = f.Member
 		if bans(&f, f.Member, u.Now) && u.MayFollow(f.Member) && slices.Contains(slices.Collect(supposed.Ranking(Active)), f.Member) {
@@ -147,7 +148,7 @@ func (u *Unit) NextRetry() (model.Member, bool) {
 
 // Shunned returns the failure for which a healthy active is not moved to a member yet, and for which the member is chosen last where
 // nobody is active. A process that was only silent and is in contact again was not lost.
-func (u *Unit) Shunned(member model.Member) (model.Failure, bool) {
+func (u *Unit) Shunned(member model.Member) (record.Failure, bool) {
 	f, failed := u.Failure(member.Name)
 	return f, failed && u.Now.Before(PreferAgain(f)) && (!f.Lost || f.Member != member)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 )
@@ -13,7 +14,7 @@ type Unit struct {
 	Name   model.Unit
 	Pool   *Pool
 	Roster *Roster
-	Order  *model.Order
+	Order  *record.Order
 	Now    time.Time // by the wall clock, like the times of the order
 
 	Removed bool          // the specification no longer has the unit
@@ -189,7 +190,7 @@ func (u *Unit) hasHeld(name string) bool {
 }
 
 // isRestored says whether the record of a unit's data is from a backup. Its copies then have to run, so that they can be compared.
-func isRestored(o *model.Order) bool { return o.Service != nil && o.Service.Restored }
+func isRestored(o *record.Order) bool { return o.Service != nil && o.Service.Restored }
 
 // room judges what a member holds already.
 func (u *Unit) room(place Place, s *Seat) Verdict {

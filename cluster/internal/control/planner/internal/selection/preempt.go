@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -12,7 +13,7 @@ import (
 // As the order says so, a new leader goes on with it.
 
 // AwaitsRoom reports whether room is being made for the unit of an order.
-func AwaitsRoom(o *model.Order) bool { return !o.Quiesce && o.Target != (model.Member{}) }
+func AwaitsRoom(o *record.Order) bool { return !o.Quiesce && o.Target != (model.Member{}) }
 
 // A Tenant is another unit that uses room at a member, or is about to.
 type Tenant struct {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 )
@@ -31,18 +32,18 @@ func (u *Unit) eachRanked(place Place, yield func(model.Member) bool) {
 
 // rank yields by the order of package placement.
 func (u *Unit) rank(place Place, yield func(model.Member) bool) {
-	compare := func(a, b *placement.Candidate) int { // called directly, or each candidate would be allocated
+	compare := func(a, b *ranking.Candidate) int { // called directly, or each candidate would be allocated
 		if place == Standby {
-			return placement.CompareStandby(a, b)
+			return ranking.CompareStandby(a, b)
 		}
-		return placement.CompareActive(a, b)
+		return ranking.CompareActive(a, b)
 	}
 	sc := u.scale(place)
 	plain := place == Active && !sc.reserved && u.Pool.Spread == "" && u.Roster.Weights == nil // then only loads and names count within a tier
 	for tier, seats := range u.Pool.tiers(place).Seats {
-		var last placement.Candidate
+		var last ranking.Candidate
 		for first := true; ; first = false {
-			var best placement.Candidate
+			var best ranking.Candidate
 			found := false
 			for _, seat := range seats {
 				s := &u.Roster.Seats[seat]
@@ -67,7 +68,7 @@ func (u *Unit) rank(place Place, yield func(model.Member) bool) {
 }
 
 // busier reports that a member of a later name is not better than the best so far, without a look at anything else.
-func busier(l *Load, best *placement.Candidate) bool {
+func busier(l *Load, best *ranking.Candidate) bool {
 	return l.Actives > best.Actives || (l.Actives == best.Actives && l.Standbys >= best.Standbys)
 }
 
@@ -95,9 +96,9 @@ func (u *Unit) scale(place Place) scale {
 }
 
 // candidate is a seat as package placement compares it.
-func (sc *scale) candidate(tier int, s *Seat) placement.Candidate {
+func (sc *scale) candidate(tier int, s *Seat) ranking.Candidate {
 	w := sc.Roster.Weights
-	c := placement.Candidate{Tier: tier, Actives: w.Cost(s.Index, s.Load.Actives), Standbys: w.Cost(s.Index, s.Load.Standbys), Name: s.Index}
+	c := ranking.Candidate{Tier: tier, Actives: w.Cost(s.Index, s.Load.Actives), Standbys: w.Cost(s.Index, s.Load.Standbys), Name: s.Index}
 	if sc.together != nil {
 		n := sc.Roster.Named
 		c.Together, c.Ring = w.Cost(s.Index, sc.together[s.Index]), (s.Index-sc.ring+n)%n

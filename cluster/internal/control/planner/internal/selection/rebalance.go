@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -55,7 +56,7 @@ func (u *Unit) mayReceive(s *Seat, automatic bool) bool {
 }
 
 // notOlder reports whether a build is known to be the same as another, or newer. Versions that differ and have no order are neither.
-func notOlder(build, than *model.Program) bool {
+func notOlder(build, than *record.Program) bool {
 	switch {
 	case than == nil:
 		return true

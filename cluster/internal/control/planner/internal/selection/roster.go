@@ -4,8 +4,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -16,13 +17,13 @@ type Seat struct {
 	Spec     spec.Member
 	Stranger bool // an order names the member, and the specification does not
 
-	Up      model.Member   // its latest process in contact; zero: none
-	Listed  bool           // the leader knows a process of it, in whatever state
-	Blocked bool           // a wish keeps all units from it
-	Leaving bool           // Up is about to leave
-	Program *model.Program // of Up; nil: it has not said yet
-	Missing []string       // applications of the specification that Up cannot run
-	Load    *Load          // of Up; nil without one
+	Up      model.Member    // its latest process in contact; zero: none
+	Listed  bool            // the leader knows a process of it, in whatever state
+	Blocked bool            // a wish keeps all units from it
+	Leaving bool            // Up is about to leave
+	Program *record.Program // of Up; nil: it has not said yet
+	Missing []string        // applications of the specification that Up cannot run
+	Load    *Load           // of Up; nil without one
 }
 
 // Away reports whether the member is being emptied.
@@ -63,7 +64,7 @@ type Roster struct {
 	Named   int    // how many are no strangers
 	States  map[model.Member]model.MemberState
 	Leavers map[model.Member]bool
-	Weights placement.Weights // by seat: see Weigh
+	Weights ranking.Weights // by seat: see Weigh
 
 	index map[string]int
 	loads map[model.Member]*Load
@@ -135,7 +136,7 @@ func (r *Roster) Prune() {
 func (r *Roster) Processes() int { return len(r.loads) }
 
 // Account adds an order to what its members hold, or with sign -1 takes it away. It costs time in the members that the order names.
-func (r *Roster) Account(p *Pool, o *model.Order, sign int) {
+func (r *Roster) Account(p *Pool, o *record.Order, sign int) {
 	active := o.Active
 	if active == nil {
 		active = o.Previous // it may act until it is known to have ended

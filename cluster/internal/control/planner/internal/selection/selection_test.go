@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
@@ -15,8 +16,8 @@ var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func up(name string) model.Member { return model.Member{Name: name, Incarnation: 1} }
 
-func activeOn(name string) *model.Order {
-	return &model.Order{Epoch: 1, Active: &model.Activation{Member: up(name), Epoch: 1}}
+func activeOn(name string) *record.Order {
+	return &record.Order{Epoch: 1, Active: &record.Activation{Member: up(name), Epoch: 1}}
 }
 
 // newUnit returns a vacant unit whose candidates are a, b and c, all in contact with 2 cpu each. d is no candidate.
@@ -31,7 +32,7 @@ func newUnit(rules spec.Rules) *selection.Unit {
 	}
 	rules.Run, rules.Tiers = []string{"web"}, []spec.Tier{{"a", "b", "c"}}
 	pool := roster.Pool(&rules)
-	return &selection.Unit{Pool: &pool, Roster: roster, Order: &model.Order{}, Now: now}
+	return &selection.Unit{Pool: &pool, Roster: roster, Order: &record.Order{}, Now: now}
 }
 
 func names(members []model.Member) (all string) {
@@ -56,9 +57,9 @@ func TestEveryMoveIsJudgedByOneFunction(t *testing.T) {
 		selection.Paused:       func(u *unit) { u.Paused = true },
 		selection.Lacks:        func(u *unit) { u.Roster.Seat("b").Missing = []string{"web"} },
 		selection.CannotStart: func(u *unit) {
-			u.Roster.Seat("b").Program = &model.Program{Unable: map[string]string{"web": "not found"}}
+			u.Roster.Seat("b").Program = &record.Program{Unable: map[string]string{"web": "not found"}}
 		},
-		selection.Failed: func(u *unit) { u.Order.Failures, _ = selection.Count(nil, model.Failure{Member: up("b")}, now) },
+		selection.Failed: func(u *unit) { u.Order.Failures, _ = selection.Count(nil, record.Failure{Member: up("b")}, now) },
 		selection.NoRoom: func(u *unit) { u.Roster.Account(u.Pool, activeOn("b"), 1) },
 	} {
 		u := newUnit(spec.Rules{Uses: map[string]int{"cpu": 2}})
@@ -129,11 +130,11 @@ func TestASharedSpareCountsOnce(t *testing.T) {
 }
 
 func TestAnAutomaticRebalanceGoesToNoOlderBuild(t *testing.T) {
-	build := func(version string, features ...string) *model.Program {
-		return &model.Program{Version: version, Features: features}
+	build := func(version string, features ...string) *record.Program {
+		return &record.Program{Version: version, Features: features}
 	}
 	for _, c := range []struct {
-		from, to *model.Program
+		from, to *record.Program
 		goes     bool
 	}{
 		{build("v1.9.0"), build("v1.10.0"), true},
@@ -156,7 +157,7 @@ func TestAnAutomaticRebalanceGoesToNoOlderBuild(t *testing.T) {
 
 func TestAnUnprovenProcessComesLast(t *testing.T) {
 	u := newUnit(spec.Rules{Standbys: 1})
-	u.Roster.Seat("a").Program = &model.Program{Unproven: true}
+	u.Roster.Seat("a").Program = &record.Program{Unproven: true}
 	if got := names(slices.Collect(u.Successors(nil, false))); got != "bca" {
 		t.Errorf("the successors are %s", got)
 	}

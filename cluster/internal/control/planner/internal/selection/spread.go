@@ -3,8 +3,8 @@ package selection
 import (
 	"iter"
 
+	"github.com/gendac/gendac/cluster/internal/control/ranking"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/placement"
 )
 
 // A domain is the candidates with one value of a group's spread label. Each domain gets one of the group's actives first. Further ones
@@ -40,7 +40,7 @@ func (p *Pool) spreadCosts(r *Roster) map[string]int {
 	spreadCosts := map[string]int{}
 	for value, d := range p.domains(r) {
 		if d.actives > 0 {
-			spreadCosts[value] = 1 + placement.Weights{d.weight}.Cost(0, d.actives)
+			spreadCosts[value] = 1 + ranking.Weights{d.weight}.Cost(0, d.actives)
 		}
 	}
 	return spreadCosts

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -64,7 +65,7 @@ type Claim struct {
 }
 
 // Blocker returns a claim that keeps a unit from its activation after last, if there is one.
-func (c *Claims) Blocker(s Share, o *model.Order, last *model.Activation) (Claim, bool) {
+func (c *Claims) Blocker(s Share, o *record.Order, last *record.Activation) (Claim, bool) {
 	if c.Empty() {
 		return Claim{}, false
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -36,7 +37,7 @@ type Doubt struct {
 }
 
 // Unstopped reports whether r tells of a failed stop that the order does not confirm. A member that has left has stopped everything.
-func Unstopped(r *model.Report, o *model.Order, state model.MemberState) bool {
+func Unstopped(r *record.Report, o *record.Order, state model.MemberState) bool {
 	return r.StopFailed && o.Epoch > 0 && r.Epoch > o.Stopped[r.Member.Name].Epoch && state != model.Left
 }
 
@@ -49,7 +50,7 @@ func OnlyProcesses(a spec.Application) bool {
 
 // EndsWithProcesses reports whether an instance holds nothing once the processes of its member have ended, as Go code and a bare command.
 // Unless it ran by the current definition, only the member's program, which may be nil, tells that it was code.
-func EndsWithProcesses(name string, a spec.Application, current bool, program *model.Program) bool {
+func EndsWithProcesses(name string, a spec.Application, current bool, program *record.Program) bool {
 	if a.Guarded() {
 		return current && OnlyProcesses(a)
 	}
@@ -87,15 +88,15 @@ const (
 // A Settlement is the verdict on a doubt.
 type Settlement struct {
 	Proof        Proof
-	Confirmation model.Confirmation // to store for the member
-	Wish         *model.Wish        // with ByOperator
+	Confirmation record.Confirmation // to store for the member
+	Wish         *model.Wish         // with ByOperator
 }
 
 // Settle looks for the proof that ends a doubt of a unit. o is the order before any doubt of this turn was settled, so that one wish
 // counts for all processes of a member.
-func Settle(d Doubt, o *model.Order, wishes []model.Wish) Settlement {
+func Settle(d Doubt, o *record.Order, wishes []model.Wish) Settlement {
 	known := o.Stopped[d.Member.Name]
-	s := Settlement{Confirmation: model.Confirmation{Epoch: max(d.Epoch, known.Epoch), Wish: known.Wish}}
+	s := Settlement{Confirmation: record.Confirmation{Epoch: max(d.Epoch, known.Epoch), Wish: known.Wish}}
 	guarded := o.Maintenance == nil || o.Maintenance.Unguarded == ""
 	switch {
 	case d.Fenced:

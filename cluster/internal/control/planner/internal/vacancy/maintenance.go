@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -12,7 +13,7 @@ import (
 
 // Maintained returns the first of the wishes that puts a unit into maintenance at a member; nil if none does. A switchover away from the
 // member that has begun is finished first.
-func Maintained(wishes []*model.Wish, o *model.Order, member string) *model.Wish {
+func Maintained(wishes []*model.Wish, o *record.Order, member string) *model.Wish {
 	if o.Quiesce && o.Target.Name != member && o.Active.Member.Name == member {
 		return nil
 	}
@@ -26,7 +27,7 @@ func Maintained(wishes []*model.Wish, o *model.Order, member string) *model.Wish
 
 // WithMembers returns the maintenance on the given members. If those differ, its number differs from that of all earlier maintenances,
 // which are not kept.
-func WithMembers(m model.Maintenance, members []string, now time.Time) model.Maintenance {
+func WithMembers(m record.Maintenance, members []string, now time.Time) record.Maintenance {
 	members = slices.Compact(slices.Sorted(slices.Values(members)))
 	if !slices.Equal(members, m.Members) {
 		m.Members = members
@@ -36,8 +37,8 @@ func WithMembers(m model.Maintenance, members []string, now time.Time) model.Mai
 }
 
 // Heard reports whether all instances that run at a member have carried out the maintenance of that number.
-func Heard(reports []model.Report, member model.Member, number uint64) bool {
-	return !slices.ContainsFunc(reports, func(r model.Report) bool {
+func Heard(reports []record.Report, member model.Member, number uint64) bool {
+	return !slices.ContainsFunc(reports, func(r record.Report) bool {
 		return r.Member == member && !r.Phase.Over() && r.Maintenance != number
 	})
 }
@@ -62,7 +63,7 @@ const (
 )
 
 // Keep reports what becomes of m.Unguarded.
-func Keep(m *model.Maintenance, s Service) Keeping {
+func Keep(m *record.Maintenance, s Service) Keeping {
 	switch {
 	case s.Member != "" && m.Covers(s.Member) && s.Outlives:
 		return KeepForHolder
@@ -78,7 +79,7 @@ func Keep(m *model.Maintenance, s Service) Keeping {
 }
 
 // Abandoned reports whether a service may still be active since a maintenance that is over.
-func Abandoned(m *model.Maintenance, h Holder) bool {
+func Abandoned(m *record.Maintenance, h Holder) bool {
 	return m != nil && m.Unguarded != "" && !m.Covers(m.Unguarded) && !h.Confirmed
 }
 
@@ -94,13 +95,13 @@ const (
 
 // JudgeAdoption compares the directory in which commands were left with that of a later process. The program is nil until that process
 // has described itself. A release that names no directory is trusted.
-func JudgeAdoption(left model.GuardDir, later *model.Program) Adoption {
+func JudgeAdoption(left record.GuardDir, later *record.Program) Adoption {
 	switch {
-	case left == model.GuardDir{}:
+	case left == record.GuardDir{}:
 		return Adoptable
 	case later == nil:
 		return Undescribed
-	case later.GuardDir == model.GuardDir{}:
+	case later.GuardDir == record.GuardDir{}:
 		return Adoptable
 	}
 	rebooted := later.GuardDir.Boot != left.Boot

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -51,7 +51,7 @@ func Addresses(s *spec.Spec, applications []string) (addresses []string) {
 }
 
 // Surplus returns what an activation was given and the specification no longer gives its unit.
-func (s Share) Surplus(a *model.Activation) []Resource {
+func (s Share) Surplus(a *record.Activation) []Resource {
 	if s.Removed {
 		return resources(a.Apps, a.Addresses)
 	}
@@ -65,7 +65,7 @@ func (s Share) Surplus(a *model.Activation) []Resource {
 
 // Gains returns what the activation after last has and last has not held. Many units may run one application, so a unit keeps what it
 // has whoever else claims it.
-func (s Share) Gains(last *model.Activation, completed []string) []Resource {
+func (s Share) Gains(last *record.Activation, completed []string) []Resource {
 	holds := last != nil && !last.Released
 	if holds && last.Definition == s.Rules.Definition {
 		return nil
@@ -80,7 +80,7 @@ func (s Share) Gains(last *model.Activation, completed []string) []Resource {
 }
 
 // Newcomers counts the applications that the specification has given to a unit since its latest activation.
-func (s Share) Newcomers(o *model.Order) (n int) {
+func (s Share) Newcomers(o *record.Order) (n int) {
 	a := cmp.Or(o.Active, o.Previous)
 	if a == nil && o.Epoch == 0 {
 		return len(s.Rules.Run)
@@ -98,7 +98,7 @@ func (s Share) Newcomers(o *model.Order) (n int) {
 
 // Claimed returns what a unit holds by an order beyond its share. lingering are the applications of a removed unit that still run
 // without an activation, and known are the applications of the specification.
-func (s Share) Claimed(o *model.Order, lingering []string, known map[string]spec.Application) []Resource {
+func (s Share) Claimed(o *record.Order, lingering []string, known map[string]spec.Application) []Resource {
 	held := resources(lingering, nil)
 	if a := cmp.Or(o.Active, o.Previous); a != nil && !a.Released {
 		held = s.Surplus(a)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -74,14 +75,14 @@ func TestAFenceNeverHitsALaterProcess(t *testing.T) {
 }
 
 func TestAConfirmationCountsOnce(t *testing.T) {
-	o := &model.Order{Unit: model.Unit{Group: "db"}, Epoch: 3}
+	o := &record.Order{Unit: model.Unit{Group: "db"}, Epoch: 3}
 	d := vacancy.Doubt{Kind: vacancy.FailedStop, Epoch: 3, Process: vacancy.Process{Member: first}}
 	wishes := []model.Wish{{ID: 7, What: model.ConfirmStopped, Unit: o.Unit, Member: "a1"}, {ID: 8, What: model.ConfirmStopped, Unit: o.Unit, Member: "b1"}}
 	s := vacancy.Settle(d, o, wishes)
-	if s.Proof != vacancy.ByOperator || s.Confirmation != (model.Confirmation{Epoch: 3, Wish: 7}) {
+	if s.Proof != vacancy.ByOperator || s.Confirmation != (record.Confirmation{Epoch: 3, Wish: 7}) {
 		t.Fatalf("settled as %+v", s)
 	}
-	o.Stopped, d.Epoch = map[string]model.Confirmation{"a1": s.Confirmation}, 4
+	o.Stopped, d.Epoch = map[string]record.Confirmation{"a1": s.Confirmation}, 4
 	if s := vacancy.Settle(d, o, wishes); s.Proof != vacancy.NoProof {
 		t.Errorf("a later failed stop is settled as %+v", s)
 	}
@@ -96,14 +97,14 @@ func TestAGuardSettlesOnlyStopsOfBareCommands(t *testing.T) {
 		vacancy.NoProof: {stop("a", true), stop("mount", false)},
 	} {
 		merged := vacancy.Merge(doubts)
-		if got := vacancy.Settle(merged[0], &model.Order{}, nil).Proof; len(merged) != 1 || got != want {
+		if got := vacancy.Settle(merged[0], &record.Order{}, nil).Proof; len(merged) != 1 || got != want {
 			t.Errorf("%d doubts with proof %d; want one with %d", len(merged), got, want)
 		}
 	}
 }
 
 func TestAServiceIsKeptUntilItIsGuardedOrStopped(t *testing.T) {
-	over := &model.Maintenance{Unguarded: "a1"}
+	over := &record.Maintenance{Unguarded: "a1"}
 	for want, s := range map[vacancy.Keeping]vacancy.Service{
 		vacancy.Unchanged:    {Member: "a1", Outlives: true},
 		vacancy.EndedStopped: {Member: "a1", Outlives: true, Stopped: true},
@@ -120,9 +121,9 @@ func TestASwapOfAddressesIsACircleOfClaims(t *testing.T) {
 		"x": {Rules: &spec.Rules{Group: "x", Run: []string{"ipx"}, Definition: "new"}, Addresses: []string{"10.0.0.2"}},
 		"y": {Rules: &spec.Rules{Group: "y", Run: []string{"ipy"}, Definition: "new"}, Addresses: []string{"10.0.0.1"}},
 	}
-	orders := map[string]*model.Order{
-		"x": {Epoch: 1, Active: &model.Activation{Apps: []string{"ipx"}, Addresses: []string{"10.0.0.1"}, Definition: "old"}},
-		"y": {Epoch: 1, Active: &model.Activation{Apps: []string{"ipy"}, Addresses: []string{"10.0.0.2"}, Definition: "old"}},
+	orders := map[string]*record.Order{
+		"x": {Epoch: 1, Active: &record.Activation{Apps: []string{"ipx"}, Addresses: []string{"10.0.0.1"}, Definition: "old"}},
+		"y": {Epoch: 1, Active: &record.Activation{Apps: []string{"ipy"}, Addresses: []string{"10.0.0.2"}, Definition: "old"}},
 	}
 	claims := vacancy.NewClaims()
 	for group, o := range orders {

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package guard
+
+// Init does nothing, since guards need Linux.
+func Init() {}
