@@ -42,6 +42,14 @@ linters:
             - {pkg: os, desc: "a core is pure: the shell talks to the world"}
             - {pkg: github.com, desc: "a core imports the standard library, its siblings and raft"}
             - {pkg: google.golang.org/grpc, desc: "a core is pure: the shell talks to the world"}
+        users:
+          files: ["**/examples/**", "!**/examples/internal/**", "!**/examples/pair/**", "!$test"] # those two stage faults
+          list-mode: lax
+          deny:
+            - {pkg: github.com/gendac/gendac/behaviours/plumbing, desc: "an example uses only what users may"}
+            - {pkg: github.com/gendac/gendac/gdict/plumbing, desc: "an example uses only what users may"}
+            - {pkg: github.com/gendac/gendac/actors/plumbing, desc: "an example uses only what users may"}
+            - {pkg: github.com/gendac/gendac/cluster/plumbing, desc: "an example uses only what users may"}
         host:
           files: ["**/*.go"]
           list-mode: lax
@@ -106,9 +114,6 @@ linters:
       - path: (^|/)routers(_hung|_poison)?_test\.go$ # users' trees have routers; these files are not built with the race detector
         text: protoactor-go/router
         linters: [depguard]
-      - path: _test\.go$|^(bench|actors/grain|bench/rig/banktest)/ # released ways stay tested and measured, and grain.App has no group's name
-        text: 'SA1019: \S*\b(entity\.App|replicated\.Open) is deprecated'
-        linters: [staticcheck]
       - text: "exported (const|var)|exported method Defaults\\." # explained beside the name, or by the interface
         linters: [revive]
 

@@ -52,5 +52,5 @@
 //   - [github.com/gendac/gendac/behaviours/supervisor] restarts actors.
 //   - [github.com/gendac/gendac/behaviours/process] has calls, monitors, links and timers.
 //
-// The manual names further packages where a task needs them. Those that only make up a member say "not for users" in their first sentence.
+// The manual names further packages where a task needs them. Packages below internal and plumbing are not for users.
 package gendac

@@ -14,10 +14,6 @@ import (
 )
 
 var (
-	// Released names keep their retired words.
-	namesOldWords = regexp.MustCompile(`^(glossary|deprecated|compatibility)`)
-	deprecatedUse = regexp.MustCompile(`// Deprecated: .*(\n).*|\.\w+ = .*//nolint:staticcheck`)
-
 	glossaryName = regexp.MustCompile("`([a-z]+)\\.([A-Z]\\w*)`")
 	capitalName  = regexp.MustCompile(`(?m)^(?:func |type |var |const |\t)([A-Z]\w*)`)
 )
@@ -59,10 +55,10 @@ func TestRetiredWordsAreGone(t *testing.T) {
 		t.Fatalf("%d retired words; the table is not read right", len(retired))
 	}
 	forEachSource(t, func(path, text string) {
-		if strings.HasSuffix(path, ".pb.go") || namesOldWords.MatchString(filepath.Base(path)) {
+		if strings.HasSuffix(path, ".pb.go") || strings.HasPrefix(filepath.Base(path), "glossary") {
 			return
 		}
-		for i, line := range strings.Split(deprecatedUse.ReplaceAllString(text, "$1"), "\n") {
+		for i, line := range strings.Split(text, "\n") {
 			for _, word := range wordsOf(line) {
 				if instead, is := retired[word]; is && (everyday[word] == nil || !everyday[word].MatchString(line)) {
 					t.Errorf("%s:%d says %q; the glossary says %s", path, i+1, word, instead)

@@ -19,11 +19,12 @@ import (
 // the same features, so each of their processes is asked for the time once: only 0.8 tells it.
 type olderPeers struct {
 	mu      sync.Mutex
-	isOlder map[model.Member]bool // the verdicts on running processes that do not announce feature.TellsTime
+	isOlder map[model.Member]bool // the verdicts on linked processes that do not announce feature.TellsTime
 }
 
-// review judges the running members anew. It calls tellsTime for a few of those that it has no verdict on.
-func (o *olderPeers) review(records *store.View, tellsTime func(name string) (bool, error)) {
+// review judges the linked members anew: after a full stop, the records still describe processes that have ended. It calls tellsTime for a
+// few of those that it has no verdict on.
+func (o *olderPeers) review(records *store.View, isLinked func(model.Member) bool, tellsTime func(name string) (bool, error)) {
 	o.mu.Lock()
 	was := o.isOlder
 	o.mu.Unlock()
@@ -33,8 +34,7 @@ func (o *olderPeers) review(records *store.View, tellsTime func(name string) (bo
 		program := records.Members[m.Member].Program
 		verdict, isJudged := was[m.Member]
 		switch {
-		case program == nil || (m.State != model.Up && m.State != model.Suspect):
-		case slices.Contains(program.Features, feature.TellsTime):
+		case program == nil || slices.Contains(program.Features, feature.TellsTime) || !isLinked(m.Member):
 		case !slices.Contains(program.Features, feature.GroupSurvey):
 			isOlder[m.Member] = true
 		case isJudged:
@@ -78,6 +78,10 @@ func (n *Member) watchOlder() {
 	}
 	life, cancel := n.lifetime()
 	defer cancel()
+	isLinked := func(m model.Member) bool {
+		_, linked := n.transport.AddressOfProcess(m.Name, m.Incarnation)
+		return linked
+	}
 	tellsTime := func(name string) (bool, error) {
 		m, isFound := n.Found().Find(name)
 		if !isFound {
@@ -97,6 +101,6 @@ func (n *Member) watchOlder() {
 			return
 		}
 		records := n.records.View(model.Unit{}) // no unit has this name, so no orders are copied
-		n.older.review(&records, tellsTime)
+		n.older.review(&records, isLinked, tellsTime)
 	}
 }

@@ -15,12 +15,12 @@ import (
 )
 
 // recordsOfReleases has one member for each name, which begins with its release.
-func recordsOfReleases(incarnation uint64, state model.MemberState, names ...string) *store.View {
+func recordsOfReleases(incarnation uint64, names ...string) *store.View {
 	features := map[string][]string{"0.7": {feature.GroupSurvey}, "0.8": {feature.GroupSurvey}, "now": feature.Known()}
 	records := &store.View{Members: map[model.Member]store.MemberRecord{}}
 	for _, name := range names {
 		m := model.Member{Name: name, Incarnation: incarnation}
-		records.Membership.Members = append(records.Membership.Members, record.MemberStatus{Member: m, State: state})
+		records.Membership.Members = append(records.Membership.Members, record.MemberStatus{Member: m, State: model.Up})
 		if name != "starting" {
 			records.Members[m] = store.MemberRecord{Program: &record.Program{Features: features[name[:3]]}}
 		}
@@ -30,10 +30,11 @@ func recordsOfReleases(incarnation uint64, state model.MemberState, names ...str
 
 func TestMembersOlderThan08AreNamed(t *testing.T) {
 	var o olderPeers
+	linked := true
 	check := func(step string, records *store.View, tellsTime func(string) (bool, error), wantAsked, wantNamed string) {
 		t.Helper()
 		var asked, named []string
-		o.review(records, func(name string) (bool, error) {
+		o.review(records, func(model.Member) bool { return linked }, func(name string) (bool, error) {
 			asked = append(asked, name)
 			return tellsTime(name)
 		})
@@ -50,11 +51,12 @@ func TestMembersOlderThan08AreNamed(t *testing.T) {
 	all := []string{"0.2", "0.7", "0.8", "now", "starting"}
 	silent := func(string) (bool, error) { return false, errors.New("no answer") }
 	truly := func(name string) (bool, error) { return name == "0.8", nil }
-	check("without answers", recordsOfReleases(1, model.Up, all...), silent, "0.7 0.8", "0.2")
-	check("with answers", recordsOfReleases(1, model.Up, all...), truly, "0.7 0.8", "0.2 0.7")
-	check("later", recordsOfReleases(1, model.Suspect, all...), silent, "", "0.2 0.7")
-	check("after an upgrade to 0.8", recordsOfReleases(2, model.Up, "0.7"), func(string) (bool, error) { return true, nil }, "0.7", "")
-	check("when they have ended", recordsOfReleases(2, model.Dead, all...), truly, "", "")
+	check("without answers", recordsOfReleases(1, all...), silent, "0.7 0.8", "0.2")
+	check("with answers", recordsOfReleases(1, all...), truly, "0.7 0.8", "0.2 0.7")
+	check("later", recordsOfReleases(1, all...), silent, "", "0.2 0.7")
+	check("after an upgrade to 0.8", recordsOfReleases(2, "0.7"), func(string) (bool, error) { return true, nil }, "0.7", "")
+	linked = false
+	check("when only their records are left", recordsOfReleases(2, all...), truly, "", "")
 }
 
 func TestMembersThatNeverAnswerHideNoOlderOne(t *testing.T) {
@@ -62,11 +64,11 @@ func TestMembersThatNeverAnswerHideNoOlderOne(t *testing.T) {
 	for i := range 2 * surveyedAtOnce {
 		names = append(names, fmt.Sprint("0.8-", i))
 	}
-	records := recordsOfReleases(1, model.Up, append(names, "0.7")...)
+	records := recordsOfReleases(1, append(names, "0.7")...)
 	var o olderPeers
 	for round := 0; len(o.alarms()) == 0; round++ {
 		asked := 0
-		o.review(records, func(name string) (bool, error) {
+		o.review(records, func(model.Member) bool { return true }, func(name string) (bool, error) {
 			if asked++; name != "0.7" {
 				return false, errors.New("no answer")
 			}
