@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -30,6 +31,11 @@ type ledger struct {
 }
 
 func (l *ledger) Specifications() admin.Specifications { return l }
+
+// No group of a ledger has run entities.
+func (*ledger) Entities(string) (*entity.Group, error)                  { return nil, admin.ErrUnknownGroup }
+func (*ledger) Remains(context.Context, string) (entity.Remains, error) { return entity.Remains{}, nil }
+func (*ledger) Purge(context.Context, string) (bool, error)             { return true, nil }
 
 func (l *ledger) Versions(context.Context) (latest []spec.Version, _ error) {
 	for i := range l.versions {
