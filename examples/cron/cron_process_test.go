@@ -12,6 +12,13 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
+const site = `
+cluster: cron
+members: {a1: {addr: %q}, b1: {addr: %q}, w1: {addr: %q, witness: true}}
+applications: {report: {failover: fast}}
+groups: [{name: reports, members: [a1, b1], pair: {active: [report]}}]
+`
+
 // A run is a report that a member has written.
 type run struct {
 	member, due string
@@ -21,9 +28,10 @@ type run struct {
 // TestAJobRunsOnceInTheCluster kills the member that runs it as the program's comment says.
 func TestAJobRunsOnceInTheCluster(t *testing.T) {
 	binary := rig.Program(t, ".")
+	file := rig.Write(t, t.TempDir(), "cluster.yaml", fmt.Sprintf(site, rig.Addr(t), rig.Addr(t), rig.Addr(t)), 0o600)
 	runs := make(chan run, 100)
 	for _, name := range []string{"a1", "b1", "w1"} {
-		member := exec.Command(binary, name)
+		member := exec.Command(binary, "-f", file, "--name", name, "--memory", "--admin", "")
 		member.Stdout = rig.EachLine(func(line string) {
 			r := run{}
 			if _, err := fmt.Sscanf(line, "%s in process %d writes the report of %s", &r.member, &r.pid, &r.due); err != nil {

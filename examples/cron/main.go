@@ -62,10 +62,4 @@ var cron = program.Program{Cluster: "cron", Groups: []program.Group{
 	program.Pair("report", func() app.App { return report{} }),
 }}
 
-func main() {
-	if name, isGiven := memberName(); isGiven {
-		runNamed(name)
-		return
-	}
-	cron.Main()
-}
+func main() { cron.Main() }

@@ -28,17 +28,11 @@ func main() {
 	var how options
 	flag.StringVar(&how.consul, "consul", "", "address of a Consul agent")
 	flag.StringVar(&how.cluster, "cluster", fmt.Sprintf("bank-%d", os.Getpid()), "name of the cluster")
-	var worker formerWorker
-	worker.defineFlags()
 	flag.Parse()
 	runtime.LockOSThread() // Linux kills the workers when the thread that started them ends
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	run := tell
-	if worker.name != "" {
-		run = worker.run
-	}
-	if err := run(ctx, how); err != nil {
+	if err := tell(ctx, how); err != nil {
 		fmt.Fprintln(os.Stderr, "elastic:", err)
 		os.Exit(1)
 	}

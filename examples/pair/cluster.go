@@ -122,9 +122,14 @@ func (c *cluster) status(ctx context.Context, name string) (admin.Status, error)
 // settled asks every member and answers "" when the pair is in place: everybody is up and votes, all agree on a leader,
 // the application acts on active under epoch and stands by on the other one. Else it says what is missing.
 func (c *cluster) settled(ctx context.Context, active, standby string, epoch uint64) string {
+	return c.settledBy(func(name string) (admin.Status, error) { return c.status(ctx, name) }, active, standby, epoch)
+}
+
+// settledBy is settled with the statuses that statusOf gives.
+func (c *cluster) settledBy(statusOf func(member string) (admin.Status, error), active, standby string, epoch uint64) string {
 	leader := ""
 	for _, name := range names {
-		s, err := c.status(ctx, name)
+		s, err := statusOf(name)
 		switch {
 		case err != nil:
 			return fmt.Sprintf("%s does not answer: %v", name, err)
@@ -135,7 +140,7 @@ func (c *cluster) settled(ctx context.Context, active, standby string, epoch uin
 		}
 		leader = s.Leader
 	}
-	s, err := c.status(ctx, leader)
+	s, err := statusOf(leader)
 	if err != nil {
 		return fmt.Sprintf("%s does not answer: %v", leader, err)
 	}

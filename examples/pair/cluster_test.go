@@ -1,27 +1,11 @@
 package main
 
 import (
-	"context"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 )
-
-// window is a member whose status the test writes. It is asked for nothing else.
-type window struct {
-	admin.Backend
-	mu     sync.Mutex
-	status admin.Status
-}
-
-func (w *window) Status() admin.Status {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.status
-}
 
 // pairInPlace is what the leader b1 shows when a1 acts in epoch 3 and everything is well.
 func pairInPlace() admin.Status {
@@ -39,21 +23,6 @@ func pairInPlace() admin.Status {
 }
 
 func TestSettledMeansThatEverythingIsInPlace(t *testing.T) {
-	windows := map[string]*window{}
-	c := &cluster{flags: map[string]memberFlags{}}
-	for _, name := range names {
-		windows[name] = &window{}
-		s, err := admin.NewServer("127.0.0.1:0", windows[name])
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-			defer cancel()
-			_ = s.Close(ctx)
-		})
-		c.flags[name] = memberFlags{admin: s.Addr()}
-	}
 	for want, change := range map[string]func(byMember map[string]*admin.Status){
 		"":                                 func(map[string]*admin.Status) {},
 		"a1 knows no leader":               func(s map[string]*admin.Status) { s["a1"].Leader = "" },
@@ -72,12 +41,7 @@ func TestSettledMeansThatEverythingIsInPlace(t *testing.T) {
 			byMember[name] = &s
 		}
 		change(byMember)
-		for name, w := range windows {
-			w.mu.Lock()
-			w.status = *byMember[name]
-			w.mu.Unlock()
-		}
-		got := c.settled(t.Context(), "a1", "b1", 3)
+		got := new(cluster).settledBy(func(name string) (admin.Status, error) { return *byMember[name], nil }, "a1", "b1", 3)
 		if !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -16,4 +16,4 @@ package main
 
 import "github.com/gendac/gendac/examples/shop/shop"
 
-func main() { shop.Run(nil) }
+func main() { shop.Program(nil).Main() }

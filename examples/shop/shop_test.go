@@ -78,7 +78,7 @@ func TestTheShopKeepsItsBooksUnderFaults(t *testing.T) {
 		filled atomic.Bool
 		seen   = map[shop.Status]int{}
 	)
-	gendactest.Run(t, what, shop.Apps(nil, expire), gendactest.Seeds(3), gendactest.Within(20*time.Second),
+	gendactest.Run(t, what, shop.Expiring(nil, new(expire)).Registry(), gendactest.Seeds(3), gendactest.Within(20*time.Second),
 		gendactest.Before(func() {
 			orders.Store(0)
 			filled.Store(false)

@@ -96,10 +96,4 @@ var stream = program.Program{Cluster: "stream", Groups: []program.Group{
 	program.Pair("diary", func() app.App { return &diary{} }),
 }}
 
-func main() {
-	if name, isGiven := memberName(); isGiven {
-		runNamed(name)
-		return
-	}
-	stream.Main()
-}
+func main() { stream.Main() }

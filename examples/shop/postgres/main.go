@@ -20,5 +20,5 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	shop.Run(pgstore.New(db))
+	shop.Program(pgstore.New(db)).Main()
 }

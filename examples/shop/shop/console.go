@@ -15,15 +15,12 @@ import (
 
 // runConsole carries out the lines of the standard input. The member goes on when that ends.
 func runConsole(ctx context.Context, n *node.Node) error {
-	go consoleOf(n).read(ctx) // no context can end a read of the standard input, so nothing waits for it
+	c := console{orders: entity.In(Orders, n.Active), wallets: entity.In(Wallets, n.Active), stock: entity.In(Stock, n.Active)}
+	go c.read(ctx) // no context can end a read of the standard input, so nothing waits for it
 	return nil
 }
 
 type console struct{ orders, wallets, stock *entity.Group }
-
-func consoleOf(n *node.Node) console {
-	return console{orders: entity.In(Orders, n.Active), wallets: entity.In(Wallets, n.Active), stock: entity.In(Stock, n.Active)}
-}
 
 func (c console) read(ctx context.Context) {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {

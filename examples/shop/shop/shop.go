@@ -24,14 +24,12 @@ const (
 
 // Program returns the shop with its console. A nil store is the dictionary. A shop that has begun there stays until gendac migrate
 // moves it. Call Program once: it defines the flag --expire.
-func Program(store entity.Store) program.Program { return newProgram(store, expireFlag()) }
-
-func expireFlag() *time.Duration {
-	return flag.Duration("expire", 30*time.Second, "how long an order waits for its payment")
+func Program(store entity.Store) program.Program {
+	return Expiring(store, flag.Duration("expire", 30*time.Second, "how long an order waits for its payment"))
 }
 
-// newProgram takes a pointer, because the flags are parsed after the entities are made.
-func newProgram(store entity.Store, expire *time.Duration) program.Program {
+// Expiring is Program without the flag. It takes a pointer, because flags are parsed after the entities are made.
+func Expiring(store entity.Store, expire *time.Duration) program.Program {
 	kinds := []*entity.Kind{orders(expire), wallets(), stock()}
 	for _, kind := range kinds {
 		kind.Config.Store, kind.Config.Movable = store, true
