@@ -32,6 +32,8 @@ type cluster struct {
 	release map[string]string
 	running map[string]*rig.Process
 	started []*rig.Process
+	// programs has, by release, what runs a member in place of "gendac node".
+	programs map[string]string
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -47,7 +49,12 @@ func (c *cluster) write(name, text string) { rig.Write(c.t, c.dir, name, text, 0
 
 func (c *cluster) start(release string, members ...string) {
 	for _, name := range members {
-		p := rig.Start(c.t, command(c.t, c.dir, gendac(c.t, release), "node", "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name]))
+		line := []string{c.programs[release]}
+		if c.programs == nil {
+			line = []string{gendac(c.t, release), "node"}
+		}
+		line = append(line, "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name])
+		p := rig.Start(c.t, command(c.t, c.dir, line[0], line[1:]...))
 		c.running[name], c.release[name], c.started = p, release, append(c.started, p)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-var record = flag.String("record", "", "make testdata/RELEASE.tar.gz with the command of this release")
+var recorded = flag.String("record", "", "make testdata/RELEASE.tar.gz with the command of this release")
 
 const pairOfAB = application + "groups: [{name: pair, members: [a, b], pair: {active: [service]}}]\n"
 
@@ -21,16 +21,16 @@ const pairOfAB = application + "groups: [{name: pair, members: [a, b], pair: {ac
 //	go test -tags process ./cluster/internal/compat -run TestDataOfEachReleaseOpens/RELEASE -record RELEASE
 func TestDataOfEachReleaseOpens(t *testing.T) {
 	t.Parallel()
-	for i, release := range []string{first, second, third, fourth, fifth, sixth, seventh} {
+	for i, release := range []string{first, second, third, fourth, fifth, sixth, seventh, eighth} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			archive := abs(t, "testdata", release+".tar.gz")
-			if *record == release {
+			if *recorded == release {
 				recordData(newCluster(t), release, fmt.Sprint("127.0.23.", i+1), archive)
 			}
 			c := newCluster(t)
 			contains(t, run(t, c.dir, "tar", "-xvzf", archive), "counters/snapshot-")
-			c.increment(root, "2")
+			c.increment(head, "2")
 			before := c.judge()
 			c.start(head, names...)
 			_, epoch := c.settled(before)
@@ -76,12 +76,12 @@ func recordData(c *cluster, release, host, archive string) {
 	c.ask(release, "a", "dict export backup", 0)
 	c.write("entries", c.ask(release, "a", "dict list key/ --json", 0))
 	c.stop(syscall.SIGTERM, names...)
-	c.increment(source(c.t, release), "1")
+	c.increment(release, "1")
 	run(c.t, c.dir, "tar", "--owner=0", "--group=0", "-czf", archive, "cluster.yaml", "starts", "entries", "backup", "counters", "a", "b", "c")
 }
 
-// increment runs testdata/snapshot against a module, for the nth time on this directory.
-func (c *cluster) increment(module, n string) {
-	out := run(c.t, module, build(c.t, module, abs(c.t, "testdata", "snapshot", "main.go")), abs(c.t, c.dir, "counters"), n)
+// increment runs testdata/snapshot with the source of a release, for the nth time on this directory.
+func (c *cluster) increment(release, n string) {
+	out := run(c.t, ".", program(c.t, release, "snapshot"), abs(c.t, c.dir, "counters"), n)
 	contains(c.t, out, strings.Repeat(n, 50))
 }

@@ -1,2 +1,2 @@
-// Package compat tests the work tree against real releases: their stored data, their members, their clients and their programs.
+// Package compat tests the work tree against real releases: the stored data of each, and the members of the latest.
 package compat

@@ -24,32 +24,23 @@ groups:
   - {name: accounts-c, on: [c], copies: 4, run: [account]}
 `
 
-// TestMembersOfThreeReleasesWorkTogetherUnderLoad has a member of each release call the units and entities of all, and write transactions.
+// TestMembersOfTwoReleasesWorkTogetherUnderLoad has members of the latest release and of head call the units and entities of all, and write transactions.
 // Every reply is the right one, and every write counts once on every member.
 //
-//check:release it builds two earlier releases
-func TestMembersOfThreeReleasesWorkTogetherUnderLoad(t *testing.T) {
+//check:release it keeps both cores busy
+func TestMembersOfTwoReleasesWorkTogetherUnderLoad(t *testing.T) {
 	t.Parallel()
 	const each = 32 * 50 // rounds of all callers of a member
 	dir := t.TempDir()
 	file := filepath.Join(dir, "cluster.yaml")
 	rig.Check(t, os.WriteFile(file, fmt.Appendf(nil, loadFile, rig.Addr(t), rig.Addr(t), rig.Addr(t)), 0o600))
-	common, entities := abs(t, "testdata", "load", "main.go"), abs(t, "testdata", "load", "entities.go")
-	deposited := fmt.Sprint(2 * 2 * 2 * each) // by two members, into two groups, with Call and CallOnce
+	old, current := sharedProgram(t, "load")
 	members := []struct {
-		name, module, balance string
-		files                 []string // beside the common one
-		process               *rig.Process
-	}{
-		{name: "a", module: source(t, second), balance: "none"},
-		{name: "b", module: source(t, third), balance: deposited, files: []string{entities}},
-		{name: "c", module: root, balance: deposited, files: []string{entities}},
-	}
-	for _, m := range members {
-		build(t, m.module, common, m.files...) // not while members run
-	}
+		name, program string
+		process       *rig.Process
+	}{{name: "a", program: old}, {name: "b", program: old}, {name: "c", program: current}}
 	for i, m := range members {
-		members[i].process = rig.Talk(t, command(t, dir, build(t, m.module, common, m.files...), file, m.name))
+		members[i].process = rig.Talk(t, command(t, dir, m.program, file, m.name))
 	}
 	for _, m := range members {
 		if said := m.process.Line(hang); said != "loaded" {
@@ -59,7 +50,7 @@ func TestMembersOfThreeReleasesWorkTogetherUnderLoad(t *testing.T) {
 	for _, m := range members {
 		_, err := fmt.Fprintln(m.process.In)
 		rig.Check(t, err)
-		want := fmt.Sprintf("total %d, keys %d, balance %s", 3*each, 3*each, m.balance)
+		want := fmt.Sprintf("total %d, keys %d, balance %d", 3*each, 3*each, 3*2*2*each) // three members deposit into two groups, with Call and CallOnce
 		if said := m.process.Line(hang); said != want {
 			t.Errorf("%s has %q, want %q", m.name, said, want)
 		}

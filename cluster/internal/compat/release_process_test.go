@@ -22,6 +22,8 @@ const (
 	fifth   = "57a5b9ba"
 	sixth   = "e2884430"
 	seventh = "ecfa5f64"
+	eighth  = "bbfa6c4a"
+	latest  = eighth // the release from which members roll
 	head    = "work-tree"
 
 	root     = "../../.."
@@ -37,21 +39,21 @@ func abs(t *testing.T, path ...string) string {
 }
 
 // command ends with the test at the latest, and keeps its default state and sockets in a directory of its own.
-func command(t *testing.T, dir, program string, args ...string) *exec.Cmd {
+func command(t *testing.T, dir, name string, args ...string) *exec.Cmd {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), hang)
 	t.Cleanup(cancel)
 	own := rig.Must(os.MkdirTemp("", "compat")) // the path of a socket is short
 	t.Cleanup(func() { _ = os.RemoveAll(own) })
-	cmd := exec.CommandContext(ctx, program, args...)
+	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir, cmd.WaitDelay = dir, patience
 	cmd.Env = append(cmd.Environ(), "STATE_DIRECTORY="+own, "XDG_RUNTIME_DIR="+own)
 	return cmd
 }
 
-func run(t *testing.T, dir, program string, args ...string) string {
+func run(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
-	return rig.Output(t, command(t, dir, program, args...))
+	return rig.Output(t, command(t, dir, name, args...))
 }
 
 func contains(t *testing.T, text string, parts ...string) {
@@ -95,10 +97,26 @@ func gendac(t *testing.T, release string) string {
 	return build(t, source(t, release), rig.Command)
 }
 
-// build returns the program that a package, or some files, make in a module.
-func build(t *testing.T, module, pkg string, moreFiles ...string) string {
+// program returns a program of testdata, built with today's source or with that of a release. A release needs the copy that the latest
+// release has: today's may use packages that have moved since.
+func program(t *testing.T, release, name string) string {
 	t.Helper()
-	program, err := rig.Build(module, pkg, moreFiles...)
+	if release == head {
+		return build(t, root, abs(t, "testdata", name, "main.go"))
+	}
+	return build(t, source(t, release), abs(t, source(t, latest), "cluster/internal/compat/testdata", name, "main.go"))
+}
+
+// sharedProgram returns a program of testdata that uses only what the manual shows, built with the latest release and with today's source.
+func sharedProgram(t *testing.T, name string) (old, current string) {
+	t.Helper()
+	return build(t, source(t, latest), abs(t, "testdata", name, "main.go")), program(t, head, name)
+}
+
+// build returns the program that a package, or a file, makes in a module.
+func build(t *testing.T, module, pkg string) string {
+	t.Helper()
+	built, err := rig.Build(module, pkg)
 	rig.Check(t, err)
-	return program
+	return built
 }

@@ -15,7 +15,7 @@ import (
 // TestDataOfEachReleaseIsRestored takes the directory of the witness, which stopped last, as the only survivor.
 func TestDataOfEachReleaseIsRestored(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{first, second, third, fourth, fifth, sixth, seventh} {
+	for _, release := range []string{first, second, third, fourth, fifth, sixth, seventh, eighth} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t)

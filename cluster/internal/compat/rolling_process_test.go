@@ -5,6 +5,8 @@ package compat
 import (
 	"context"
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -16,87 +18,92 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// TestTheLatestReleaseRollsForwardAndBack replaces three members one by one, and then again by the release, under writes. Each member that has
-// changed leads through a switchover.
+// TestTheLatestReleaseRollsForwardAndBack replaces three members one by one, and then again by the release, under writes and calls. Each member
+// that has changed leads through a switchover, and in each direction an active is killed.
 func TestTheLatestReleaseRollsForwardAndBack(t *testing.T) {
 	t.Parallel()
 	gendac(t, head) // not while members run
+	gendac(t, latest)
 	c := newCluster(t)
-	c.write("cluster.yaml", rollingFile(t))
-	c.start(seventh, names...)
+	old, current := sharedProgram(t, "calls")
+	c.programs = map[string]string{latest: old, head: current}
+	c.write("cluster.yaml", rollingFile(t, "  reply: {}\n  wallets: {}\n", ", {name: reply, run: [reply]}, {name: wallets, copies: 4, run: [wallets]}"))
+	c.start(latest, names...)
 	c.settled(0)
 	w := startWriters(c)
-	for _, release := range []string{head, seventh} {
+	for _, release := range []string{head, latest} {
 		for _, name := range names {
 			c.stop(syscall.SIGTERM, name)
 			c.settled(0)
 			c.start(release, name)
 			c.settled(0)
-			c.switchUnder(name, seventh)
+			c.switchUnder(name, latest)
+			if name == "b" {
+				c.killActive()
+			}
 			w.awaitMore()
+			c.awaitMoreCalls()
+			if s, err := c.status(name); err != nil || strings.Contains(fmt.Sprint(s.Alarms), "member-outdated") {
+				t.Errorf("%s has the alarms %v: %v", name, s.Alarms, err)
+			}
 		}
 	}
 	w.verify()
+	c.verifyCalls()
 	c.judge()
 }
 
-func rollingFile(t *testing.T) string {
+func rollingFile(t *testing.T, moreApplications, moreGroups string) string {
 	t.Helper()
 	return fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", rig.Addr(t), rig.Addr(t), rig.Addr(t)) +
-		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + "groups: [{name: pair, run: [service], standby: 1}]\n"
+		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + moreApplications +
+		"groups: [{name: pair, run: [service], standby: 1}" + moreGroups + "]\n"
 }
 
-// TestARollingUpgradeLosesNothing replaces three members of the second release one by one, under writes. In each mix an old and a new
-// member lead through a switchover, and an active is killed.
-//
 //check:release it builds an earlier release
-func TestARollingUpgradeLosesNothing(t *testing.T) {
+func TestAMemberOf07IsNamed(t *testing.T) {
 	t.Parallel()
-	gendac(t, head) // not while members run
+	gendac(t, seventh) // not while members run
 	c := newCluster(t)
-	file := rollingFile(t)
-	c.write("cluster.yaml", file)
-	c.write("field.yaml", strings.Replace(file, "  service:\n", "  service:\n    on_stop_failure: continue\n", 1))
-	c.write("timing.yaml", strings.Replace(file, "3600ms", "4s", 1))
-	refused := func(outdated string) {
-		t.Helper()
-		for line, feature := range map[string]string{
-			"apply -f field.yaml": "applications.on_stop_failure", "apply -f timing.yaml": "live-timing", "confirm-stopped pair a": "wish:confirm-stopped",
-		} {
-			contains(t, c.ask(head, "a", line, admin.ExitConflict), outdated+" does not know "+feature)
-		}
+	c.write("cluster.yaml", rollingFile(t, "", ""))
+	c.start(head, "a", "b")
+	c.start(seventh, "c")
+	for _, name := range []string{"a", "b"} {
+		c.awaitAlarm(name, "member-outdated: c runs a release older than 0.8")
 	}
-	c.start(second, names...)
-	c.settled(0)
-	w := startWriters(c)
-	for _, name := range names {
-		w.awaitMore()
-		c.stop(syscall.SIGTERM, name)
-		if c.settled(0); name != "a" {
-			refused(name) // it could come back as it was
-		}
-		c.start(head, name)
-		c.settled(0)
-		if name == "c" {
-			break
-		}
-		refused("c")
-		contains(t, c.ask(head, "a", "apply -f cluster.yaml", 0), "nothing differs")
-		c.switchUnder("c", head)
-		c.killActive()
-		c.switchUnder("a", second)
-	}
-	w.awaitMore()
-	w.verify()
+	c.stop(syscall.SIGTERM, "c")
+	c.start(head, "c")
+	c.await("a", "no such alarm", func(s status) bool { return !strings.Contains(fmt.Sprint(s.Alarms), "member-outdated") })
+}
 
-	c.stop(syscall.SIGTERM, "c") // its features are remembered
-	c.settled(0)
-	c.ask(head, "a", "apply -f field.yaml --wait 0s", 0)
-	c.start(second, "c")
-	c.await("a", "the downgrade", func(s status) bool {
-		return strings.Contains(fmt.Sprint(s.Alarms), "member-outdated: c does not know applications.on_stop_failure")
-	})
-	c.judge()
+// deposited is what testdata/calls logs for each round of its calls.
+var deposited = regexp.MustCompile(`(?m)^deposited (\S+) (\d+)$`)
+
+// awaitMoreCalls waits for a further round of calls on each member.
+func (c *cluster) awaitMoreCalls() {
+	for name, p := range c.running {
+		before := strings.Count(p.Log.String(), "deposited ")
+		c.await(name, "its calls succeed", func(status) bool { return strings.Count(p.Log.String(), "deposited ") > before })
+	}
+}
+
+// verifyCalls compares each wallet with what its process was told. A process that has ended may have had one more deposit under way.
+func (c *cluster) verifyCalls() {
+	for _, p := range c.started {
+		log := p.Log.String()
+		rounds := deposited.FindAllStringSubmatch(log, -1)
+		if strings.Contains(log, "WRONG") {
+			c.t.Errorf("%s has got a wrong reply", p)
+		}
+		if len(rounds) == 0 {
+			continue
+		}
+		key, told := rounds[len(rounds)-1][1], rig.Must(strconv.Atoi(rounds[len(rounds)-1][2]))
+		out := c.ask(head, "a", "call wallets "+key+" Deposit {}", 0)
+		if has := rig.Must(strconv.Atoi(strings.TrimSpace(out))); has < told || (has > told+1 && p.HasEnded()) {
+			c.t.Errorf("%s has %d after %d acknowledged deposits", key, has, told)
+		}
+	}
 }
 
 // switchUnder makes a member lead, and orders a switchover there with the command line of a release.

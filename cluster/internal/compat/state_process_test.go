@@ -17,49 +17,49 @@ import (
 func TestEntitiesOfARelease(t *testing.T) {
 	t.Parallel()
 	archive := abs(t, "testdata", third+"-entities.tar.gz")
-	deposit := func(module, dir, request string, balance int) {
+	deposit := func(release, dir, request string, balance int) {
 		t.Helper()
-		out := run(t, module, build(t, module, abs(t, "testdata", "entities", "main.go")), abs(t, dir, "a"), request)
+		out := run(t, ".", program(t, release, "entities"), abs(t, dir, "a"), request)
 		contains(t, out, strings.Repeat(fmt.Sprintf("[%d]", balance), 40))
 	}
-	if *record == third {
+	if *recorded == third {
 		dir := t.TempDir()
-		deposit(source(t, third), dir, "first", 10)
-		deposit(source(t, third), dir, "second", 20)
+		deposit(third, dir, "first", 10)
+		deposit(third, dir, "second", 20)
 		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
 	}
 	dir := t.TempDir()
 	run(t, dir, "tar", "-xzf", archive)
-	deposit(root, dir, "first", 10) // the remembered reply
-	deposit(root, dir, "third", 30)
+	deposit(head, dir, "first", 10) // the remembered reply
+	deposit(head, dir, "third", 30)
 }
 
 // TestMessagesOfARelease opens the directory of an admitted member, with durable messages, reminders and the reply to a Go type.
 func TestMessagesOfARelease(t *testing.T) {
 	t.Parallel()
-	archive, program := abs(t, "testdata", fourth+"-messages.tar.gz"), abs(t, "testdata", "messages", "main.go")
-	if *record == fourth {
+	archive := abs(t, "testdata", fourth+"-messages.tar.gz")
+	if *recorded == fourth {
 		dir := t.TempDir()
-		contains(t, run(t, ".", build(t, source(t, fourth), program), abs(t, dir, "a"), "send"), "posts: 1")
+		contains(t, run(t, ".", program(t, fourth, "messages"), abs(t, dir, "a"), "send"), "posts: 1")
 		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
 	}
 	dir := t.TempDir()
 	run(t, dir, "tar", "-xzf", archive)
-	contains(t, run(t, root, build(t, root, program), abs(t, dir, "a"), "receive"),
+	contains(t, run(t, root, program(t, head, "messages"), abs(t, dir, "a"), "receive"),
 		"posts: 1", "bob: one two three, and 0 pending", "delayed: late, and 0 pending", "repeated: daily, and 1 pending")
 }
 
 // TestTypesAndVersionsOfARelease opens recorded types, and a group whose log has requests of two versions.
 func TestTypesAndVersionsOfARelease(t *testing.T) {
 	t.Parallel()
-	archive, program := abs(t, "testdata", sixth+"-versions.tar.gz"), abs(t, "testdata", "versions", "main.go")
-	if *record == sixth {
-		dir, old := t.TempDir(), build(t, source(t, sixth), program)
+	archive := abs(t, "testdata", sixth+"-versions.tar.gz")
+	if *recorded == sixth {
+		dir, old := t.TempDir(), program(t, sixth, "versions")
 		contains(t, run(t, ".", old, abs(t, dir, "a"), "first"), "sold 1, visits 1")
 		contains(t, run(t, ".", old, abs(t, dir, "a"), "second"), "sold 101, visits 2")
 		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
 	}
-	dir, current := t.TempDir(), build(t, root, program)
+	dir, current := t.TempDir(), program(t, head, "versions")
 	run(t, dir, "tar", "-xzf", archive)
 	contains(t, run(t, root, current, abs(t, dir, "a"), "retyped"), `"state.Count string"`)
 	contains(t, run(t, root, current, abs(t, dir, "a"), "second"), "sold 201, visits 3")
@@ -82,7 +82,7 @@ groups: [{name: pair, members: [a, b], pair: {active: [db]}}]
 func TestPositionsOfARelease(t *testing.T) {
 	t.Parallel()
 	archive := abs(t, "testdata", third+"-positions.tar.gz")
-	if *record == third {
+	if *recorded == third {
 		recordPositions(newCluster(t), third, archive)
 	}
 	for _, from := range []string{"directories", "backup"} { // not in parallel: the addresses are part of the data

@@ -30,7 +30,7 @@ groups: [{name: pair, members: [a, b], pair: {active: [service]}}]
 func TestTroublesOfARelease(t *testing.T) {
 	t.Parallel()
 	archive := abs(t, "testdata", seventh+"-troubles.tar.gz")
-	if *record == seventh {
+	if *recorded == seventh {
 		t.Run("record", func(t *testing.T) { recordTroubles(newCluster(t), seventh, archive) }) // the guard ends with this subtest
 	}
 	c := newCluster(t)
@@ -100,10 +100,10 @@ func (c *cluster) awaitAlarm(member, alarm string) {
 }
 
 // readRecord decodes an entry of a member's own replica.
-func (c *cluster) readRecord(member, key string, record any) {
+func (c *cluster) readRecord(member, key string, into any) {
 	c.t.Helper()
 	c.await(member, key, func(status) bool {
 		value, err := c.client(head, member, "dict get --read local "+key).Output()
-		return err == nil && json.Unmarshal(value, record) == nil
+		return err == nil && json.Unmarshal(value, into) == nil
 	})
 }

@@ -18,11 +18,10 @@ type queueMember struct {
 	t *testing.T
 }
 
-// queuePrograms returns that program of release 0.7 and of today.
+// queuePrograms returns that program of the latest release and of today.
 func queuePrograms(t *testing.T) (old, current string) {
 	t.Helper()
-	file := abs(t, "testdata", "waiters", "main.go")
-	return build(t, source(t, seventh), file), build(t, root, file)
+	return program(t, latest, "waiters"), program(t, head, "waiters")
 }
 
 func startQueue(t *testing.T, dir, program string, args ...string) queueMember {
@@ -81,18 +80,28 @@ func TestStoredWaitersAndTimersOpenInBothReleases(t *testing.T) {
 }
 
 // TestWaitersAndTimersOfARelease opens an archive with a waiter whose process has ended, timers for the jobs 8 and 9 that are due by now, and
-// one for job 7 that is due in a century. The archive is made with -record RELEASE.
+// one for job 7 that is due in a century. In 0.7 these are times of the leader's clock, and in 0.8 of the group's.
+// The archives are made with -record RELEASE.
 func TestWaitersAndTimersOfARelease(t *testing.T) {
 	t.Parallel()
-	archive, program := abs(t, "testdata", seventh+"-waiters.tar.gz"), abs(t, "testdata", "waiters", "main.go")
-	if *record == seventh {
-		recordWaiters(t, build(t, source(t, seventh), program), archive)
+	for release, addr := range map[string]string{seventh: "127.0.23.13:7231", eighth: "127.0.23.14:7231"} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			archive := abs(t, "testdata", release+"-waiters.tar.gz")
+			if *recorded == release {
+				recordWaiters(t, program(t, release, "waiters"), addr, archive)
+			}
+			openWaiters(t, archive)
+		})
 	}
+}
+
+func openWaiters(t *testing.T, archive string) {
 	for from, args := range map[string][]string{"log": {"a"}, "stop": {"a"}, "backup": {"a", "backup"}} {
 		t.Run(from, func(t *testing.T) { // not in parallel: the address is part of the data
 			dir := t.TempDir()
 			run(t, dir, "tar", "-xzf", archive, "--strip-components=1", from)
-			m := startQueue(t, dir, build(t, root, program), args...)
+			m := startQueue(t, dir, program(t, head, "waiters"), args...)
 			m.await("image", `"Puts":[1,8,9],`)
 			m.await("image", `"Idle":[],"GivenUp":1,`)
 			if answer := m.ask("call"); answer != "8 <nil>" && answer != "9 <nil>" { // the waiter may have got 8 before it was given up
@@ -104,13 +113,13 @@ func TestWaitersAndTimersOfARelease(t *testing.T) {
 }
 
 // recordWaiters leaves one directory each after a kill, after a stop, and with only a backup.
-func recordWaiters(t *testing.T, program, archive string) {
+func recordWaiters(t *testing.T, program, addr, archive string) {
 	const soon, century = 5 * time.Second, 100 * 365 * 24 * time.Hour
 	all := t.TempDir()
 	for _, from := range []string{"log", "stop", "backup"} {
 		run(t, all, "mkdir", from)
 		dir := abs(t, all, from)
-		rig.Write(t, dir, "cluster.yaml", "{cluster: queue, members: {a: {addr: '127.0.23.13:7231'}}}", 0o600)
+		rig.Write(t, dir, "cluster.yaml", "{cluster: queue, members: {a: {addr: '"+addr+"'}}}", 0o600)
 		m := startQueue(t, dir, program, "a")
 		contains(t, m.ask("call", 7, int64(century)), "<nil>")
 		contains(t, m.pass(1), "1 <nil>")
@@ -129,7 +138,7 @@ func recordWaiters(t *testing.T, program, archive string) {
 	run(t, all, "tar", "--owner=0", "--group=0", "-czf", archive, "log", "stop", "backup/backup", "backup/cluster.yaml", "backup/far-timer")
 }
 
-// TestAStoredTimerServesAWaiterAfterAnUpgrade keeps the caller's process of 0.7 alive, which an archive cannot. The other two members are
+// TestAStoredTimerServesAWaiterAfterAnUpgrade keeps the caller's process of the latest release alive, which an archive cannot. The other two members are
 // upgraded at once.
 func TestAStoredTimerServesAWaiterAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
@@ -190,20 +199,4 @@ func TestReplicasWithWaitersAgreeInAnUpgradeAndItsRollback(t *testing.T) {
 			}
 		}
 	}
-}
-
-// TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls has callers of today, with a replica and without.
-//
-//check:release it builds an earlier release
-func TestAnIdleQueueUnderALeaderOfRelease06FailsNoCalls(t *testing.T) {
-	t.Parallel()
-	main, dir, addr := abs(t, "testdata", "idle", "main.go"), t.TempDir(), rig.Addr(t)
-	old, current := build(t, source(t, sixth), main), build(t, root, main)
-	const site = "{cluster: idle, members: {server: {addr: %q}}, member_types: {thin: {open: true, thin: true}, replica: {open: true}}, " +
-		"timing: {election: 5s, lease: 10s, start_after: 12s}}"
-	file := rig.Write(t, dir, "cluster.yaml", fmt.Sprintf(site, addr), 0o600)
-	rig.Talk(t, command(t, dir, old, file))
-	thin, replica := rig.Talk(t, command(t, dir, current, file, "thin", addr)), rig.Talk(t, command(t, dir, current, file, "replica", addr))
-	contains(t, thin.Line(patience), "calls-unanswered")
-	contains(t, replica.Line(patience), "calls-unanswered")
 }

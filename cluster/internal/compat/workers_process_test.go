@@ -20,23 +20,10 @@ groups:
   - {name: new, types: [new], copies: 2, run: [new]}
 `
 
-// TestWorkersOfTwoReleasesShareEntities runs a thin worker of 0.7 and one of head, under a server of each release.
-func TestWorkersOfTwoReleasesShareEntities(t *testing.T) { shareEntitiesWith(t, seventh) }
-
-// TestWorkersShareEntitiesWithRelease06 does so across two releases.
-//
-//check:release it builds an earlier release
-func TestWorkersShareEntitiesWithRelease06(t *testing.T) { shareEntitiesWith(t, sixth) }
-
-// TestWorkersShareEntitiesWithoutFilters does so with 0.5, whose servers take no batches of reads.
-//
-//check:release it builds an earlier release
-func TestWorkersShareEntitiesWithoutFilters(t *testing.T) { shareEntitiesWith(t, fifth) }
-
-func shareEntitiesWith(t *testing.T, release string) {
+// TestWorkersOfTwoReleasesShareEntities runs a thin worker of the latest release and one of head, under a server of each.
+func TestWorkersOfTwoReleasesShareEntities(t *testing.T) {
 	t.Parallel()
-	main := abs(t, "testdata", "workers", "main.go")
-	programs := map[string]string{"old": build(t, source(t, release), main), "new": build(t, root, main)}
+	programs := map[string]string{"old": program(t, latest, "workers"), "new": program(t, head, "workers")}
 	var all []*rig.Process
 	for _, server := range programs {
 		dir, addr := t.TempDir(), rig.Addr(t)

@@ -1,5 +1,5 @@
 // Entities DIRECTORY REQUEST starts a cluster of one member, deposits 10 under the id REQUEST into 20 accounts with JSON state and 20
-// with protobuf state, and prints the balances that they reply. It compiles against every release from 55c4398 on.
+// with protobuf state, and prints the balances that they reply.
 package main
 
 import (
@@ -67,8 +67,8 @@ func main() {
 	defer cancel()
 	config := entity.Config{Remember: 100 * 365 * 24 * time.Hour} // the recorded replies must outlast the test data
 	n := must(node.Start(node.Config{Name: "a", Spec: must(spec.Parse([]byte(file))), DataDir: os.Args[1], Apps: app.Registry{
-		"json":     entity.App(genserver.Props(func() genserver.Server { return &jsonAccount{} }), config),
-		"protobuf": entity.App(genserver.Props(func() genserver.Server { return &protobufAccount{} }), config),
+		"json":     entity.OfProps("json", genserver.Props(func() genserver.Server { return &jsonAccount{} }), config).App(),
+		"protobuf": entity.OfProps("protobuf", genserver.Props(func() genserver.Server { return &protobufAccount{} }), config).App(),
 	}}))
 	for _, group := range []string{"json", "protobuf"} {
 		accounts := entity.In(group, n.Active)

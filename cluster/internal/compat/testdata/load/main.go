@@ -1,6 +1,5 @@
 // Load FILE NAME is a member that calls the units and entities of all members from many goroutines, and writes transactions. It checks each
-// reply, prints "loaded", and after a line of input prints the totals that the cluster has. Built with entities.go it needs 55c4398 or a
-// later release; without that file it also compiles against 0969cec.
+// reply, prints "loaded", and after a line of input prints the totals that the cluster has.
 package main
 
 import (
@@ -18,6 +17,8 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -45,12 +46,52 @@ func (echoer) Receive(ctx *app.Context, msg any) {
 	}
 }
 
-var (
-	apps = app.Registry{"echo": func() app.App { return echoer{} }}
-	// These two are replaced by entities.go.
-	deposit = func(context.Context, *node.Node, int, string) {}
-	balance = func(context.Context, *node.Node) string { return "none" }
-)
+var apps = app.Registry{
+	"echo":    func() app.App { return echoer{} },
+	"account": entity.OfProps("", genserver.Props(func() genserver.Server { return &account{} }), entity.Config{}).App(),
+}
+
+const keys = 64
+
+type account struct {
+	genserver.Defaults
+	balance int64
+}
+
+func (a *account) Init(ctx *genserver.Context) error { return entity.From(ctx).Keep(&a.balance) }
+
+func (a *account) HandleCall(_ *genserver.Context, _ genserver.From, request any) genserver.Return {
+	a.balance += request.(*wrapperspb.Int64Value).GetValue()
+	return genserver.Reply(wrapperspb.Int64(a.balance))
+}
+
+// groups has the accounts of each member that runs entities, so that every caller reaches both releases.
+var groups sync.Map
+
+func accountsOn(n *node.Node, member string) *entity.Group {
+	group, _ := groups.LoadOrStore(member, entity.In("accounts-"+member, n.Active))
+	return group.(*entity.Group)
+}
+
+func deposit(ctx context.Context, n *node.Node, number int, id string) {
+	key, one := fmt.Sprint(number%keys), wrapperspb.Int64(1)
+	for _, member := range []string{"b", "c"} {
+		must(entity.Call[*wrapperspb.Int64Value](ctx, accountsOn(n, member), key, one))
+		for range 2 {
+			must(entity.CallOnce[*wrapperspb.Int64Value](ctx, accountsOn(n, member), key, id, one))
+		}
+	}
+}
+
+func balance(ctx context.Context, n *node.Node) string {
+	var sum int64
+	for key := range keys {
+		for _, member := range []string{"b", "c"} {
+			sum += must(entity.Call[*wrapperspb.Int64Value](ctx, accountsOn(n, member), fmt.Sprint(key), wrapperspb.Int64(0))).GetValue()
+		}
+	}
+	return fmt.Sprint(sum)
+}
 
 func must[T any](v T, err error) T {
 	if err != nil {

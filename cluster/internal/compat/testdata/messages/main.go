@@ -1,5 +1,5 @@
 // Messages DIRECTORY send|receive starts a cluster of one admitted member. With send it leaves durable messages behind that their receiver
-// refuses, and two reminders. With receive it prints what arrives. It compiles against every release from f69c6eb on.
+// refuses, and two reminders. With receive it prints what arrives.
 package main
 
 import (
@@ -89,7 +89,7 @@ func main() {
 	config := entity.Config{Remember: 100 * 365 * 24 * time.Hour} // the recorded reply must outlast the test data
 	n := must(node.Start(node.Config{
 		Name: "a", Type: "worker", Bind: "127.0.23.12:7231", Bootstrap: os.Args[2] == "send", Spec: must(spec.Parse([]byte(file))), DataDir: os.Args[1],
-		Apps: app.Registry{"box": entity.App(genserver.Props(func() genserver.Server { return &box{} }), config)},
+		Apps: app.Registry{"box": entity.OfProps("boxes", genserver.Props(func() genserver.Server { return &box{} }), config).App()},
 	}))
 	boxes := entity.In("boxes", n.Active)
 	fmt.Println("posts:", must(entity.AskOnce(ctx, boxes, "ann", "first", post{To: "bob"})))

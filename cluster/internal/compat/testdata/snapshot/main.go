@@ -1,5 +1,5 @@
-// Snapshot DIRECTORY INCARNATION opens a dictionary of one member, increments 50 counters, and prints them. It compiles against every release,
-// and leaves a snapshot behind, which the gendac command does only after 64 MiB.
+// Snapshot DIRECTORY INCARNATION opens a dictionary of one member, increments 50 counters, and prints them. It leaves
+// a snapshot behind, which the gendac command does only after 64 MiB.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Versions DIRECTORY RELEASE starts a cluster of one member, calls a replicated group and an entity, and exits without a stop. The release is
-// first, second or retyped. It compiles against every release from e2884430 on.
+// first, second or retyped.
 package main
 
 import (

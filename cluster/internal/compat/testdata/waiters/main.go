@@ -1,5 +1,4 @@
-// Waiters FILE NAME [BACKUP] runs a member with a job queue that has waiters and timers. It answers each line of its input with one line, and compiles
-// against every release from ecfa5f64 on.
+// Waiters FILE NAME [BACKUP] runs a member with a job queue that has waiters and timers. It answers each line of its input with one line.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Workers FILE is the only server of a cluster. Workers FILE TYPE SERVER is a thin worker, which has the entities of both types send
-// durable messages to each other, and prints "done" when each has arrived once. It compiles against 57a5b9ba and later releases.
+// durable messages to each other, and prints "done" when each has arrived once.
 package main
 
 import (
