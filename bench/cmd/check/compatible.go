@@ -7,54 +7,33 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/packages"
 )
 
-// releases are the commits whose interfaces may only grow. Add each new release here.
-var releases = []string{"0969cec", "55c4398", "f69c6eb", "57a5b9ba", "e2884430", "ecfa5f64"}
+// latestRelease is the commit whose user docs the work tree must keep true.
+const latestRelease = "bbfa6c4a"
 
-// compatible fails if the work tree has lost or changed anything that a release offered, or offers more than users need.
+// compatible fails if the work tree has lost or changed anything that the user docs of the latest release show, unless the changelog has
+// the upgrade step.
 func (r *runner) compatible() error {
-	now, err := loadOffer(r.root)
+	dir, err := os.MkdirTemp("", "release")
 	if err != nil {
 		return err
 	}
-	var was *offer
-	var problems []error
-	for _, release := range releases {
-		if was, err = r.offerOf(release); err != nil {
-			return err
-		}
-		if kind := was.surface.emptyKind(); kind != "" {
-			return fmt.Errorf("found no %s in %s, so none would be compared", kind, release)
-		}
-		if broken := breaks(was, now); len(broken) > 0 {
-			problems = append(problems, fmt.Errorf("incompatible with release %s:\n\t%s", release, strings.Join(broken, "\n\t")))
-			continue
-		}
-		fmt.Fprintf(r.out, "   kept from %s: %d packages, %s\n", release, len(was.api.Packages), was.surface)
-	}
-	return errors.Join(append(problems, checkGrowth(was, now, needed))...)
-}
-
-// An offer is everything in one version that a program or a script can depend on.
-type offer struct {
-	api     apidiff.Module
-	surface surface
-}
-
-func (r *runner) offerOf(release string) (*offer, error) {
-	dir, err := os.MkdirTemp("", "release")
-	if err != nil {
-		return nil, err
-	}
 	defer os.RemoveAll(dir) //nolint:errcheck // it is a temporary directory
-	if err := r.unpack(release, dir); err != nil {
-		return nil, err
+	if err := r.unpack(latestRelease, dir); err != nil {
+		return err
 	}
-	return loadOffer(dir)
+	promised, err := promiseOf(dir)
+	if err != nil {
+		return err
+	}
+	for _, k := range kinds {
+		if promised.count(k) == 0 {
+			return fmt.Errorf("found no %s in %s, so none would be compared", k, latestRelease)
+		}
+	}
+	fmt.Fprintf(r.out, "   promised by %s: %s\n", latestRelease, promised)
+	return keeps(r.root, promised)
 }
 
 // unpack writes the files of a release into a directory.
@@ -67,54 +46,49 @@ func (r *runner) unpack(release, dir string) error {
 	return err
 }
 
-func loadOffer(dir string) (*offer, error) {
-	all, err := loadTypes(dir, platforms[0])
-	if err != nil {
-		return nil, err
+// keeps returns an error that lists what the module in a directory breaks of a promise without an upgrade step.
+func keeps(dir string, promised surface) error {
+	now, _, errSource := surfaceOf(dir)
+	changelog, errLog := os.ReadFile(filepath.Join(dir, "CHANGELOG.md"))
+	if err := errors.Join(errSource, errLog); err != nil {
+		return err
 	}
-	if len(all) == 0 {
-		return nil, errors.New("no packages in " + dir)
+	steps := upgradeSteps(string(changelog))
+	hasStep := func(name string) bool { return strings.Contains(steps, "`"+name+"`") }
+	dirs := map[string]bool{} // has the public packages: one step serves all names of a package that is gone
+	for _, is := range now {
+		dirs[is.dir] = true
 	}
-	o := &offer{api: apidiff.Module{Path: all[0].Module.Path}, surface: surface{}}
-	for _, pkg := range all {
-		if importable(pkg) {
-			o.api.Packages = append(o.api.Packages, pkg.Types)
+	var breaks []string
+	for it, was := range promised {
+		is, exists := now[it]
+		_, hasOwner := now[item{kindGo, was.owner}]
+		isKept := exists && is.shape == was.shape && is.dir == was.dir
+		switch {
+		case isKept, hasStep(it.name), was.dir != "" && !dirs[was.dir] && hasStep(was.dir):
+		case exists && is.dir == was.dir:
+			breaks = append(breaks, fmt.Sprintf("%s: `%s` was %s, and is %s (%s)", it.kind, it.name, was.shape, is.shape, was.shownIn))
+		case was.owner == "" || hasOwner: // a type that is gone is one break
+			breaks = append(breaks, fmt.Sprintf("%s: `%s` is gone (%s)", it.kind, it.name, was.shownIn))
 		}
-		if isProduct(dirOf(pkg)) {
-			o.surface.addPackage(pkg)
-		}
 	}
-	undoMoves(o.api, movedTypes)
-	help, err := os.ReadFile(filepath.Join(dir, helpFile))
-	o.surface.addHelp(string(help))
-	o.surface.addCommandLines(all)
-	return o, errors.Join(err, o.surface.addOtherModules(os.DirFS(dir)))
+	if len(breaks) == 0 {
+		return nil
+	}
+	slices.Sort(breaks)
+	return fmt.Errorf("keep these, or name each in backquotes in CHANGELOG.md, under %q of %q:\n\t%s", stepsHeading, unreleasedHeading, strings.Join(breaks, "\n\t"))
 }
 
-// unpromised are the packages that are public only because several layers import them. Any release may change them.
-var unpromised = []string{"actors/plumbing/clients", "behaviours/plumbing/clustertime", "behaviours/plumbing/outcome", "behaviours/plumbing/sched", "behaviours/plumbing/shape", "behaviours/plumbing/shape/statecodec", "gdict/plumbing/entitydata"}
+const (
+	unreleasedHeading = "## Unreleased"
+	stepsHeading      = "### Upgrade steps"
+)
 
-func importable(pkg *packages.Package) bool {
-	if slices.Contains(unpromised, dirOf(pkg)) {
-		return false
-	}
-	hasSource := len(pkg.Syntax) > 0 // a directory of tests has none
-	return hasSource && pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/")
-}
-
-// breaks lists the incompatible changes, sorted.
-func breaks(was, now *offer) []string {
-	var found []string
-	for _, change := range apidiff.ModuleChanges(&was.api, &now.api).Changes {
-		if !change.Compatible && change.Message != movedResult {
-			found = append(found, change.Message)
-		}
-	}
-	for it := range was.surface {
-		if !now.surface[it] {
-			found = append(found, fmt.Sprintf("%s: removed or changed: %s", it.kind, it.text))
-		}
-	}
-	slices.Sort(found)
-	return found
+// upgradeSteps returns the text of the steps from the latest release to the work tree.
+func upgradeSteps(changelog string) string {
+	_, unreleased, _ := strings.Cut(changelog, "\n"+unreleasedHeading+"\n")
+	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
+	_, steps, _ := strings.Cut(unreleased, stepsHeading+"\n")
+	steps, _, _ = strings.Cut(steps, "\n### ")
+	return steps
 }

@@ -1,79 +1,42 @@
 package main
 
 import (
-	"bytes"
-	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
-	"go/ast"
+	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 )
-
-// judges are the releases whose own tests run against today's source, the latest first. CI plays only that one.
-var judges = []string{"ecfa5f64", "e2884430"}
-
-// essential are the packages whose quick tests CI plays in full.
-var essential = []string{
-	"actors/active", "actors/app", "actors/appctrl", "actors/entity", "behaviours/genleader/replicated", "behaviours/genserver", "behaviours/genstatem",
-	"behaviours/process", "behaviours/supervisor", "cluster/node", "cluster/program", "gdict",
-}
 
 const manualTests = "docs/tests"
 
 // manualPrograms matches the tests that build or run the programs of a manual. Its other tests compare pages with the source.
 var manualPrograms = regexp.MustCompile(`(IsAProgram|Compiles|Runs|GuideRun|KeepsItsState)$`)
 
-// isForUsers reports whether the tests of a directory show what users' programs rely on.
-func isForUsers(dir string) bool {
-	if strings.HasPrefix("./"+dir, simulator) || dir == "actors/appctrl" { // these have the tests of app actors
-		return true
-	}
-	isHidden := strings.HasPrefix(dir, "bench") || strings.Contains("/"+dir+"/", "/internal/")
-	return !isHidden && !slices.Contains(plumbing, dir) && !slices.Contains(unpromised, dir)
+// movedRigs leads the release's tests and rigs to today's place of the packages with which they stage faults.
+var movedRigs = strings.NewReplacer(
+	`/cluster/porttest"`, `/bench/rig/porttest"`,
+	`/cluster/netnstest"`, `/bench/rig/netnstest"`,
+	`/cluster/member/consul/consultest"`, `/bench/rig/consultest"`,
+	`/cluster/page/relay"`, `/cluster/plumbing/relay"`,
+)
+
+// unplayed are the release's test files that need what its user docs do not promise.
+var unplayed = []string{
+	"examples/pair/cluster_test.go",      // it starts the server of the admin API by itself
+	"docs/tests/systemd_process_test.go", // it gives --bootstrap
 }
 
-// A formerTest is a test of an earlier release.
-type formerTest struct {
-	processTest
-	// isRealTime is true for a process test.
-	isRealTime bool
-	// isLong is true if the test calls long.Test.
-	isLong bool
-	// isRewritten is true if today's file lacks the test, or has it in other words.
-	isRewritten bool
-}
+// former builds the examples and the manual's programs of the latest release against today's source, and runs them by that release's own
+// tests. Those with real processes run only with -release or -run.
+func (r *runner) former() error { return r.playRelease(latestRelease) }
 
-// isForCI chooses what fits into a few minutes. A test that is not rewritten also runs in another step, with today's helpers.
-func (t formerTest) isForCI() bool {
-	if t.dir == manualTests {
-		return !t.isRealTime
-	}
-	isQuick := !t.isRealTime && !t.isLong
-	return t.isRewritten || (isQuick && slices.Contains(essential, t.dir))
-}
-
-// former runs the tests, the examples and the manual's programs of earlier releases against today's source.
-func (r *runner) former() error {
-	changes, err := parseChanges(changed)
-	if err != nil {
-		return err
-	}
-	chosen := judges[:1]
-	if r.release {
-		chosen = judges
-	}
-	for _, release := range chosen {
-		err = errors.Join(err, r.playRelease(release, changes))
-	}
-	return err
-}
-
-func (r *runner) playRelease(release string, changes []change) error {
+func (r *runner) playRelease(release string) error {
 	scratch, err := r.mixTrees(release)
 	if err != nil {
 		return err
@@ -83,116 +46,88 @@ func (r *runner) playRelease(release string, changes []change) error {
 	mixed.root = mixedRoot(scratch)
 	defer func() { r.cpu = mixed.cpu }()
 
-	all, err := mixed.formerTests(r)
+	if _, err := mixed.read("env", roomy, "go", "list", "-export", "./examples/..."); err != nil { // it compiles, and links nothing
+		return err
+	}
+	tests, err := mixed.programTests()
 	if err != nil {
 		return err
 	}
-	chosen := slices.DeleteFunc(slices.Clone(all), func(t formerTest) bool {
-		isWanted := r.release || r.match.String() != "" || t.isForCI()
-		return !isWanted || !t.matches(r.match)
-	})
-	built, err := mixed.buildPruned(scratch, chosen)
-	if err != nil {
+	if len(tests) == 0 {
+		return fmt.Errorf("no test of %s matches %q", release, r.match)
+	}
+	if err := mixed.buildSuites(scratch, tests); err != nil {
 		return err
 	}
-	if len(built) == 0 {
-		return fmt.Errorf("no test of %s is left to play", release)
-	}
-	fmt.Fprintf(r.out, "   %s has %d tests: %d are chosen, and %d of those are left out for their private names\n", release, len(all), len(chosen), len(chosen)-len(built))
-	return mixed.playFormer(scratch, release, built, changes)
+	return mixed.runProcessTests(scratch, tests)
 }
 
-// formerTests reads the tests from a mixed tree, and compares each with today's.
-func (r *runner) formerTests(today *runner) (tests []formerTest, err error) {
+// programTests returns the tests of a mixed tree that run its examples and its manual's programs.
+func (r *runner) programTests() (tests []processTest, err error) {
 	err = r.walk(func(p string) error {
-		dir := path.Dir(p)
-		if !strings.HasSuffix(p, "_test.go") || !isForUsers(dir) {
+		if !strings.HasSuffix(p, "_test.go") {
 			return nil
 		}
-		isCompiled, errTags := isBuilt(r.path(p), "process")
-		isRealTime, errKind := isProcessFile(r.path(p))
-		functions, errSource := functionsOf(r.path(p), "Test", "Example", "Fuzz")
-		was, errRead := os.ReadFile(r.path(p))
-		if err := errors.Join(errTags, errKind, errSource, errRead); err != nil || !isCompiled {
+		isRealTime, err := isProcessFile(r.path(p))
+		if isWanted := !isRealTime || r.release || r.match.String() != ""; err != nil || !isWanted {
 			return err
 		}
-		now, err := os.ReadFile(today.path(p))
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
-		for _, f := range functions {
-			source := was[f.Pos()-1 : f.End()-1]
-			if !isPlayable(dir, f, source) {
-				continue
-			}
-			alone, err := hasMark(f, aloneMark)
-			if err != nil {
-				return err
-			}
-			tests = append(tests, formerTest{
-				processTest: processTest{suite: suite{dir: dir}, name: f.Name.Name, alone: alone},
-				isRealTime:  isRealTime,
-				isLong:      slices.ContainsFunc(f.Body.List, marksLong),
-				isRewritten: !bytes.Contains(now, source),
-			})
-		}
-		return nil
+		found, err := r.testsOf(r.path(p), false)
+		tests = append(tests, found...)
+		return err
 	})
-	return tests, err
+	return slices.DeleteFunc(tests, func(t processTest) bool {
+		return !t.matches(r.match) || (t.dir == manualTests && !manualPrograms.MatchString(t.name))
+	}), err
 }
 
-var statedOutput = regexp.MustCompile(`(?i)// (unordered )?output:`)
-
-func isPlayable(dir string, f *ast.FuncDecl, source []byte) bool {
-	switch {
-	case dir == manualTests:
-		return manualPrograms.MatchString(f.Name.Name)
-	case strings.HasPrefix(f.Name.Name, "Example"):
-		return statedOutput.Match(source)
-	}
-	return f.Name.Name != "TestMain"
+// isOfUserDocs reports whether a file belongs to the manual or the examples, or to their tests.
+func isOfUserDocs(file string) bool {
+	top, _, _ := strings.Cut(file, "/")
+	return slices.Contains([]string{"docs", "examples", "README.md"}, top)
 }
 
-// playFormer gives each test a process of its own, so that one which panics hides no other.
-func (r *runner) playFormer(scratch, release string, tests []formerTest, changes []change) error {
-	var computing, together, alone []processTest
-	for _, t := range tests {
-		switch {
-		case t.alone:
-			alone = append(alone, t.processTest)
-		case t.isRealTime:
-			together = append(together, t.processTest)
-		default:
-			computing = append(computing, t.processTest)
-		}
-	}
-	together = spread(together)
-	run := func(t processTest) outcome { return r.runOne(scratch, t) }
-	outcomes := inPool(computing, func(running int) bool { return running <= runtime.NumCPU() }, run)
-	outcomes = append(outcomes, inPool(together, newGauge().hasRoom, run)...)
-	outcomes = append(outcomes, inPool(alone, func(running int) bool { return running == 0 }, run)...)
+func mixedRoot(scratch string) string { return filepath.Join(scratch, "gendac") }
 
-	var failed failedTestsError
-	var passed, skipped, listed int
-	for i, t := range slices.Concat(computing, together, alone) {
-		o := outcomes[i]
-		r.cpu += o.cpu
-		switch {
-		case o.err == nil:
-			passed++
-			r.tell(t, o)
-		case errors.Is(o.err, errSkipped):
-			skipped++
-		case isListed(changes, release, t.dir, failuresIn(t.name, o.output)):
-			listed++
-		default:
-			failed = append(failed, t.dir+" "+t.name)
-			r.tell(t, o)
+// mixTrees makes a directory whose mixedRoot has today's source without its tests, and the examples and the manual of a release. Its name
+// is the same in each run of one checkout, because Go's build cache goes by it.
+func (r *runner) mixTrees(release string) (scratch string, err error) {
+	scratch = filepath.Join(os.TempDir(), fmt.Sprintf("former-%.4x", sha256.Sum256([]byte(r.root))))
+	if err := errors.Join(os.RemoveAll(scratch), os.Mkdir(scratch, 0o755)); err != nil {
+		return "", err
+	}
+	if err := r.unpack(release, scratch); err != nil {
+		return "", err
+	}
+	released, errReleased := r.read("git", "ls-tree", "-rz", "--name-only", release)
+	present, errPresent := r.read("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	err = errors.Join(errReleased, errPresent)
+	for file := range strings.SplitSeq(released, "\x00") {
+		if isOfUserDocs(file) && !slices.Contains(unplayed, file) {
+			err = errors.Join(err, copyInto(mixedRoot(scratch), scratch, file))
 		}
 	}
-	fmt.Fprintf(r.out, "   %s: %d pass, %d skip all or a part, %d fail as listed, %d fail\n", release, passed, skipped, listed, len(failed))
-	if len(failed) > 0 {
-		return fmt.Errorf("keep the programs of %s working, or name the wrong result in %s: %w", release, changedFile, failed)
+	for file := range strings.SplitSeq(present, "\x00") {
+		if file != "" && !isOfUserDocs(file) && !strings.HasSuffix(file, "_test.go") {
+			err = errors.Join(err, copyInto(mixedRoot(scratch), r.root, file))
+		}
 	}
-	return context.Cause(uninterrupted)
+	return scratch, errors.Join(err, relink(r.path(".tools", consul.name), filepath.Join(mixedRoot(scratch), ".tools", consul.name)))
+}
+
+// copyInto copies a file from one tree to another, with its imports of movedRigs. It ignores a file that git lists and the work tree has lost.
+func copyInto(to, from, file string) error {
+	info, err := os.Stat(filepath.Join(from, file))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	text, errRead := os.ReadFile(filepath.Join(from, file))
+	target := filepath.Join(to, file)
+	if err := errors.Join(err, errRead, os.MkdirAll(filepath.Dir(target), 0o755)); err != nil {
+		return err
+	}
+	if path.Ext(file) == ".go" {
+		text = []byte(movedRigs.Replace(string(text)))
+	}
+	return os.WriteFile(target, text, info.Mode())
 }

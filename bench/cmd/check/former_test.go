@@ -11,75 +11,39 @@ import (
 	"github.com/gendac/gendac/bench/long"
 )
 
-const releasedTests = `package app
-
-import (
-	"strconv"
-	"testing"
-)
-
-func helper() string { return strconv.Itoa(private) }
-
-func TestPrivate(t *testing.T) { t.Log(helper()) }
-
-func TestKept(t *testing.T) {}
-
-func TestDefaults(t *testing.T) {
-	for name, got := range map[string]int{"order": Order, "limit": Limit} {
-		t.Run(name, func(t *testing.T) {
-			if got != 1 {
-				t.Error(got)
-			}
-		})
-	}
-}
-`
-
-func TestADeletedTestOfAReleaseStillJudges(t *testing.T) {
+func TestTheProgramsOfAReleaseJudgeTodaysSource(t *testing.T) {
 	long.Test(t)
+	const uses = `import ("testing"; "example.org/m/app"); `
 	var out bytes.Buffer
 	r := &runner{root: t.TempDir(), out: &out, match: regexp.MustCompile("")}
 	err := os.CopyFS(r.root, fstest.MapFS{
-		"go.mod":                 {Data: []byte("module example.org/m\ngo 1.26\n")},
-		"actors/app/app.go":      {Data: []byte("package app; const Order, Limit, private = 1, 1, 1")},
-		"actors/app/app_test.go": {Data: []byte(releasedTests)},
-		"examples/a/main.go":     {Data: []byte("package main; func main() {}")},
+		"go.mod":                  {Data: []byte("module example.org/m\ngo 1.26\n")},
+		"app/app.go":              {Data: []byte("package app; const Name, Order, Limit = 1, 1, 1")},
+		"app/app_test.go":         {Data: []byte(`package app; import "testing"; func TestOfNoProgram(t *testing.T) { t.Fail() }`)},
+		"examples/a/main.go":      {Data: []byte(`package main; import "example.org/m/app"; func main() { println(app.Name) }`)},
+		"examples/a/main_test.go": {Data: []byte(`package main; ` + uses + `func TestOrder(t *testing.T) { if app.Order != 1 { t.Fail() } }`)},
+		"docs/tests/a_test.go": {Data: []byte(`package tests; ` + uses + `func TestTheGuideRuns(t *testing.T) { if app.Limit != 1 { t.Fail() } }
+			func TestOfAPage(t *testing.T) { t.Fail() }`)},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	const script = `git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm release &&
-		rm actors/app/app_test.go && echo 'package app; const Order, Limit = 2, 2' > actors/app/app.go`
+	const script = `git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm release && rm -r examples docs`
 	if _, err := r.read("sh", "-c", script); err != nil {
 		t.Fatal(err)
 	}
-	for list, passes := range map[string]bool{
-		"HEAD actors/app TestDefaults/order wrong\nother actors/app TestDefaults wrong\nHEAD gdict TestDefaults wrong\nHEAD actors/app Test wrong": false,
-		"HEAD actors/app TestDefaults/order wrong\nother,HEAD actors/app TestDefaults/limit wrong":                                                 true,
+	for today, want := range map[string]string{
+		"Name, Order, Limit = 2, 1, 1": "",
+		"Order, Limit = 1, 1":          "undefined: app.Name",
+		"Name, Order, Limit = 1, 2, 1": "examples/a TestOrder",
+		"Name, Order, Limit = 1, 1, 2": "docs/tests TestTheGuideRuns",
 	} {
-		out.Reset()
-		changes, err := parseChanges(list)
-		if err != nil {
+		if err := os.WriteFile(r.path("app", "app.go"), []byte("package app; const "+today), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		err = r.playRelease("HEAD", changes)
-		if (err == nil) != passes || !strings.Contains(out.String(), "3 are chosen, and 1 of those") || !strings.Contains(out.String(), "HEAD: 1 pass") {
-			t.Errorf("with the list %q: %v\n%s", list, err, &out)
+		out.Reset()
+		if err := r.playRelease("HEAD"); (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
+			t.Errorf("with %s: %v, want %q\n%s", today, err, want, &out)
 		}
-	}
-}
-
-func TestAChangedResultNeedsAReason(t *testing.T) {
-	if _, err := parseChanges(changed); err != nil {
-		t.Error(err)
-	}
-	if _, err := parseChanges("ecfa5f64 gdict TestPut\n"); err == nil {
-		t.Error("a line without a reason passes")
-	}
-}
-
-func TestAListedSubtestThatPanicsHidesNoOther(t *testing.T) {
-	if got := failuresIn("TestA", "--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (0s)\npanic: b\n"); len(got) != 1 || got[0] != "TestA" {
-		t.Errorf("got %q", got)
 	}
 }

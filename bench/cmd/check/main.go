@@ -43,11 +43,11 @@ var steps = []step{
 	{"format", "every file is formatted", (*runner).format},
 	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
-	{"compatible", "nothing that a release offered is removed or changed, and the plumbing exports nothing new", (*runner).compatible},
+	{"compatible", "nothing that the user docs of the latest release show is removed or changed without an upgrade step", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "install Consul 1.7.3, or with -release build 1.14.11", (*runner).install},
 	{"test", "go test ./...", (*runner).test},
-	{"former", "the tests and the manual's programs of the former release pass with today's source", (*runner).former},
+	{"former", "the examples and the manual's programs of the latest release work with today's source", (*runner).former},
 	{"race", "the tests of concurrent packages under the race detector, or with -release of all", (*runner).raceTests},
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
 	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
@@ -116,7 +116,7 @@ func run(args []string, out io.Writer) int {
 	fuzzTime := flags.String("fuzztime", "2000x", "how often (2000x) or how long (1m) each fuzz target runs; with a time, Go may take its own deadline for a failure")
 	verbose := flags.Bool("v", false, "print the times of every process test")
 	match := regexp.MustCompile("")
-	flags.Func("run", "run only the process tests, or the tests of former releases, whose name, or directory and name with a space between, match this `regexp`; likewise the planted bugs", func(text string) (err error) {
+	flags.Func("run", "run only the process tests, or the tests of the step former, whose name, or directory and name with a space between, match this `regexp`; likewise the planted bugs", func(text string) (err error) {
 		match, err = regexp.Compile(text)
 		return err
 	})

@@ -1,29 +1,43 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/types/typeutil"
 )
 
-// A surface is the part of a version's interface that apidiff does not see. Exit statuses and the paths of procedures are exported
-// constants, so apidiff compares their values.
-type surface map[item]bool
+// A surface is everything in one version that a program or a script could depend on.
+type surface map[item]detail
 
 type item struct {
 	kind kind
-	text string
+	name string // how the changelog names the item
+}
+
+type detail struct {
+	shape   string       // what must stay the same, such as a signature
+	word    string       // the text by which a page shows the item, unless it is a Go name
+	object  types.Object // the declaration of a Go name
+	dir     string       // the package of a Go name
+	owner   string       // the public type that has this method or field, as PACKAGE.NAME
+	shownIn string       // the page or the example that promises the item
 }
 
 type kind string
 
 const (
+	kindGo       kind = "Go names"
 	kindCommand  kind = "commands"
 	kindFlag     kind = "flags"
 	kindRefusal  kind = "error codes"
@@ -32,13 +46,14 @@ const (
 	kindYAML     kind = "specification fields"
 	kindProtobuf kind = "protobuf fields"
 	kindMetric   kind = "metrics"
-
-	kindCommandLine kind = "flags and arguments of other programs"
 )
 
-var kinds = []kind{kindCommand, kindFlag, kindRefusal, kindRoute, kindJSON, kindYAML, kindProtobuf, kindMetric, kindCommandLine}
+var kinds = []kind{kindGo, kindCommand, kindFlag, kindRefusal, kindRoute, kindJSON, kindYAML, kindProtobuf, kindMetric}
 
-func (s surface) add(k kind, words ...string) { s[item{k, strings.Join(words, " ")}] = true }
+// add records an item that pages show by its name.
+func (s surface) add(k kind, name string, shape ...string) {
+	s[item{k, name}] = detail{shape: strings.Join(shape, " "), word: name}
+}
 
 func (s surface) count(k kind) (n int) {
 	for it := range s {
@@ -49,16 +64,6 @@ func (s surface) count(k kind) (n int) {
 	return n
 }
 
-// emptyKind returns a kind of which nothing was found, or "".
-func (s surface) emptyKind() kind {
-	for _, k := range kinds {
-		if s.count(k) == 0 {
-			return k
-		}
-	}
-	return ""
-}
-
 func (s surface) String() string {
 	var counts []string
 	for _, k := range kinds {
@@ -67,12 +72,32 @@ func (s surface) String() string {
 	return strings.Join(counts, ", ")
 }
 
+// surfaceOf reads the module in a directory. It also returns its packages.
+func surfaceOf(dir string) (surface, []*packages.Package, error) {
+	all, errSource := loadTypes(dir, platforms[0])
+	help, errHelp := os.ReadFile(filepath.Join(dir, helpFile))
+	if err := errors.Join(errSource, errHelp); err != nil {
+		return nil, nil, err
+	}
+	s := surface{}
+	s.addHelp(string(help))
+	for _, pkg := range all {
+		if isPublic(pkg) {
+			s.addGoNames(pkg)
+		}
+		if isProduct(dirOf(pkg)) {
+			s.addPackage(pkg)
+		}
+	}
+	return s, all, nil
+}
+
 // helpFile has the help of every command. TestTheHelpOfEveryCommand keeps it equal to what the program prints.
 const helpFile = "cluster/cmd/gendac/testdata/help.txt"
 
 var (
 	helpCommand = regexp.MustCompile(`^\$ (.*) --help\n`)
-	helpFlag    = regexp.MustCompile(`^  (?:(-\w), | {4})(--\S+(?: \S+)?)  `)
+	helpFlag    = regexp.MustCompile(`^  (?:(-\w), | {4})(--\S+)(?: (\S+))?  `)
 )
 
 func (s surface) addHelp(help string) {
@@ -82,9 +107,9 @@ func (s surface) addHelp(help string) {
 			command = m[1]
 			s.add(kindCommand, command)
 		} else if m := helpFlag.FindStringSubmatch(line); m != nil {
-			s.add(kindFlag, command, m[2])
+			s[item{kindFlag, command + " " + m[2]}] = detail{shape: m[3], word: m[2]}
 			if m[1] != "" {
-				s.add(kindFlag, command, m[1], m[2])
+				s[item{kindFlag, command + " " + m[1]}] = detail{shape: m[2], word: m[2]}
 			}
 		}
 	}
@@ -101,28 +126,31 @@ func (s surface) addPackage(pkg *packages.Package) {
 			case *ast.CallExpr:
 				s.addCall(pkg, node)
 			case *ast.CompositeLit:
-				if pkg.Name == "admin" && pkg.TypesInfo.TypeOf(node).String() == pkg.PkgPath+".refusal" {
-					s.add(kindRefusal, constants(pkg, node.Elts...)...) // the code, its HTTP status and its exit status
+				if pkg.Name != "admin" || pkg.TypesInfo.TypeOf(node).String() != pkg.PkgPath+".refusal" {
+					continue
+				}
+				if row := constants(pkg, node.Elts...); len(row) == 3 { // the code, its HTTP status and its exit status
+					s.add(kindRefusal, row[0], row[1:]...)
 				}
 			}
 		}
 	}
 }
 
-// addFields records how a struct is encoded. A type that users cannot name may move to another package.
+// addFields records how a struct is encoded: as protobuf, or for users as JSON or YAML.
 func (s surface) addFields(pkg *packages.Package, decl *ast.TypeSpec) {
 	fields, is := pkg.TypesInfo.TypeOf(decl.Type).Underlying().(*types.Struct)
 	if !is {
 		return
 	}
-	owner := strings.ToLower(decl.Name.Name)
-	if importable(pkg) && decl.Name.IsExported() {
+	owner := ""
+	if isPublic(pkg) {
 		owner = pkg.Name + "." + decl.Name.Name
 	}
 	for i := range fields.NumFields() {
 		tag := reflect.StructTag(fields.Tag(i))
 		if wire := tag.Get("protobuf"); wire != "" {
-			s.add(kindProtobuf, owner, wire)
+			s.add(kindProtobuf, decl.Name.Name+" "+wire)
 			continue
 		}
 		shape := "composite"
@@ -130,47 +158,63 @@ func (s surface) addFields(pkg *packages.Package, decl *ast.TypeSpec) {
 			shape = basic.Name()
 		}
 		for k, key := range map[kind]string{kindJSON: "json", kindYAML: "yaml"} {
-			if name, _, _ := strings.Cut(tag.Get(key), ","); name != "" && name != "-" {
-				s.add(k, owner, name, shape)
+			name, _, _ := strings.Cut(tag.Get(key), ",")
+			if isSeen := owner != "" || pkg.Name == "main"; isSeen && name != "" && name != "-" {
+				s[item{k, decl.Name.Name + "." + name}] = detail{shape: shape, word: name, owner: owner}
 			}
 		}
 	}
 }
 
-// addValues records the values of protobuf enums, and the table of observed metrics.
+// metricPrefix begins the name of every metric.
+const metricPrefix = "gendac_"
+
+// recordsMetrics reports whether a package defines the metrics, in the latest release or now.
+func recordsMetrics(pkg *packages.Package) bool {
+	return pkg.Name == "telemetry" || pkg.Name == "recorder"
+}
+
+// addValues records the values of protobuf enums, the paths of the admin API that are constants, and the table of observed metrics.
 func (s surface) addValues(pkg *packages.Package, decl *ast.ValueSpec) {
 	name := decl.Names[0]
-	if c, is := pkg.TypesInfo.Defs[name].(*types.Const); is && name.IsExported() && strings.HasSuffix(pkg.Fset.File(decl.Pos()).Name(), ".pb.go") {
+	c, isConstant := pkg.TypesInfo.Defs[name].(*types.Const)
+	switch {
+	case isConstant && name.IsExported() && strings.HasSuffix(pkg.Fset.File(decl.Pos()).Name(), ".pb.go"):
 		s.add(kindProtobuf, name.Name, c.Val().ExactString())
-	}
-	if pkg.Name != "telemetry" || name.Name != "observed" {
-		return
-	}
-	for node := range ast.Preorder(decl) {
-		if pair, is := node.(*ast.KeyValueExpr); is {
-			s.add(kindMetric, constants(pkg, pair.Key)...)
+	case isConstant && strings.HasPrefix(pkg.Name, "admin") && strings.HasPrefix(c.Val().ExactString(), `"/`):
+		path := constant.StringVal(c.Val())
+		s[item{kindRoute, path}] = detail{word: strings.TrimPrefix(path, "/gendac.admin.v1.")}
+	case recordsMetrics(pkg) && name.Name == "observed":
+		for node := range ast.Preorder(decl) {
+			if pair, is := node.(*ast.KeyValueExpr); is {
+				s.add(kindMetric, metricPrefix+constants(pkg, pair.Key)[0])
+			}
 		}
 	}
 }
 
 var makesMetric = regexp.MustCompile(`(?i)(histogram|counter|gauge)$`)
 
-// addCall records a call that registers a route or makes a metric.
+// addCall records a call that registers a route, makes a metric, or gives program.Main a flag beyond those of gendac node.
 func (s surface) addCall(pkg *packages.Package, call *ast.CallExpr) {
 	if len(call.Args) == 0 {
 		return
 	}
-	name := constants(pkg, call.Args[0])
-	if len(name) == 0 {
-		return
+	name := strings.Join(constants(pkg, call.Args[0]), "*")
+	callee := ""
+	if f := typeutil.StaticCallee(pkg.TypesInfo, call); f != nil {
+		callee = f.FullName()
 	}
-	if method, is := call.Fun.(*ast.SelectorExpr); is {
-		if f, is := pkg.TypesInfo.Uses[method.Sel].(*types.Func); is && strings.HasPrefix(f.FullName(), "(*net/http.ServeMux).Handle") {
-			s.add(kindRoute, pkg.Name, strings.Join(name, "*"))
-		}
-	}
-	if pkg.Name == "telemetry" && makesMetric.MatchString(types.ExprString(call.Fun)) {
-		s.add(kindMetric, name...)
+	definesFlag := strings.HasPrefix(callee, "(*github.com/spf13/pflag.FlagSet).") && len(call.Args) > 2
+	switch {
+	case name == "":
+	case strings.HasPrefix(callee, "(*net/http.ServeMux).Handle") && pkg.Name != "page":
+		parts := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == '*' || r == '{' }) // [METHOD] PATH, up to a variable
+		s[item{kindRoute, name}] = detail{word: parts[slices.IndexFunc(parts, func(part string) bool { return part[0] == '/' })]}
+	case recordsMetrics(pkg) && makesMetric.MatchString(types.ExprString(call.Fun)):
+		s.add(kindMetric, metricPrefix+strings.TrimPrefix(name, metricPrefix+"*"))
+	case definesFlag && pkg.Name == "program":
+		s.add(kindFlag, "--"+name)
 	}
 }
 
