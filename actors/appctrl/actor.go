@@ -38,11 +38,6 @@ type Config struct {
 	Record func() app.Record // see app.Context.Record; nil: nothing is stored
 	// Enters is called before each App.Start, in its goroutine, for whoever probes the value. It must not block; nil ignores.
 	Enters func(app.App, *app.Context)
-
-	// Deprecated: Set these in Limits.
-	StartTimeout, StopTimeout, Within time.Duration
-	// Deprecated: Set it in Limits.
-	MaxRestarts int
 }
 
 // setDefaults fills in what was left zero. A Config without its three needed fields is a bug of the caller.
@@ -50,7 +45,6 @@ func (c *Config) setDefaults() {
 	if c.Instance == "" || c.App == nil || c.Lease == nil {
 		panic("appctrl: Config needs Instance, App and Lease")
 	}
-	c.takeDeprecated()
 	c.Limits.setDefaults()
 	if c.Report == nil {
 		c.Report = func(Report) {}
@@ -74,16 +68,11 @@ func Spawn(parent actor.SpawnerContext, cfg Config) *actor.PID {
 	return controller
 }
 
-// controllerProps are for all controllers, as instanceProps are for all instances.
-var controllerProps = propsOf(nil)
-
-// propsOf makes controllers with that Config; with nil it is their first message.
-func propsOf(cfg *Config) *actor.Props {
-	return process.Props(func(actor.Context) process.Machine[state, input, effect] {
-		h := &shell{cfg: cfg, disarm: func() {}}
-		return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
-	}, process.WithLargeStack()) // a step passes the state by value, through frames of more than 8 KB in all
-}
+// controllerProps are for all controllers, as instanceProps are for all instances. A controller's Config is its first message.
+var controllerProps = process.Props(func(actor.Context) process.Machine[state, input, effect] {
+	h := &shell{disarm: func() {}}
+	return process.Machine[state, input, effect]{Step: h.step, Lift: h.lift, Perform: h.perform, Stop: h.stop, Terminate: h.terminate}
+}, process.WithLargeStack()) // a step passes the state by value, through frames of more than 8 KB in all
 
 // start is the state of the controller before its first step.
 func (c *Config) start() state {

@@ -104,5 +104,5 @@
 // controller leaves an active role when it learns, by Lapsed or any other message, that the lease term has ended. Until
 // then the instance is Running but not Active.
 //
-// Users do not need this package: package node puts a member together. It stays public for programs of earlier releases.
+// Users do not need this package: package node puts a member together.
 package appctrl

@@ -15,20 +15,6 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// App makes an application whose active instance spawns one actor of props for each key. It has to be the only application of its group.
-// The name of the group is part of the stored keys: under another name the entities begin without state.
-//
-// App panics if props is nil, or a field of c is negative.
-//
-// Deprecated: Use [Of], or [OfProps] for the same props, with the name of the group. The stored data stays valid. [Kind.App] returns the
-// application for an app.Registry.
-func App(props *actor.Props, c Config) func() app.App {
-	if props == nil {
-		panic("entity: App(nil, ...): give the Props of one entity")
-	}
-	a := &application{props: props, config: c.filled(), release: callingPackage()}
-	return a.newHost
-}
 
 // callingPackage returns the import path of the package that has called its caller.
 func callingPackage() string {

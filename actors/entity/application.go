@@ -11,11 +11,11 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// An application is what all instances of one App share.
+// An application is what all instances of one Kind.App share.
 type application struct {
 	props   *actor.Props
 	config  Config
-	release string             // the import path of the package that has called App
+	release string             // the import path of the package that has made its Kind
 	handled map[string]*goType // by name, the messages of a Kind's handlers
 	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
 

@@ -74,7 +74,7 @@ const extensionID ctxext.ContextExtensionID = 0
 // ExtensionID implements ctxext.ContextExtension.
 func (*extension) ExtensionID() ctxext.ContextExtensionID { return extensionID }
 
-// From returns the entity that an actor is. It is nil for an actor that App has not spawned.
+// From returns the entity that an actor is. It is nil for an actor that no Kind has spawned.
 func From(c actor.Context) (e *Entity) {
 	defer func() { _ = recover() }() // a test's context may have no extensions
 	x, _ := c.Get(extensionID).(*extension)

@@ -48,7 +48,7 @@ func (e *Entity) Keep(state any) error { return e.KeepVersion(state) }
 //	}))
 func (e *Entity) KeepVersion(state any, migrations ...Migration) error {
 	if e == nil {
-		return errors.New("entity: Keep: this actor is not an entity: spawn it with entity.App")
+		return errors.New("entity: Keep: this actor is not an entity: spawn it with entity.OfProps")
 	}
 	if e.state != nil {
 		return errors.New("entity: Keep was called before: put all state into one variable")

@@ -216,7 +216,7 @@ func TestAMachinesStateKeepsUnknownFieldsUntilItIsLeft(t *testing.T) {
 	newProps := stepper(map[string]newer{"freeze": {2, true}})
 	runProps(t, newProps, entity.Config{}, func(_ *testing.T, s *site) {
 		change := func(props *actor.Props) {
-			s.newApp = entity.App(props, entity.Config{})
+			s.newApp = entity.OfProps("notes", props, entity.Config{}).App()
 			s.restart()
 		}
 		s.says("stays", "", "freeze", "{2 true} 0")

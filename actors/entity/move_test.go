@@ -55,7 +55,7 @@ func (s *tampered) keys(t *testing.T) string {
 }
 
 func (s stage) configure(c entity.Config) {
-	s.newApp = entity.App(s.props, c)
+	s.newApp = entity.OfProps("notes", s.props, c).App()
 	s.restart()
 }
 

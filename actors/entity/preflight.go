@@ -22,7 +22,7 @@ import (
 // not open. A member is not ready before each of its preflights has passed once. Without mayOpen, it only compares the types.
 type Preflight func(ctx context.Context, dict *gdict.Dict, group string, mayOpen bool) error
 
-// PreflightOf returns that of a result of App or Kind.App. For any other constructor it returns nil, and does not call it.
+// PreflightOf returns that of a result of Kind.App. For any other constructor it returns nil, and does not call it.
 func PreflightOf(newApp func() app.App) Preflight {
 	if reflect.ValueOf(newApp).Pointer() != reflect.ValueOf(new(application).newHost).Pointer() { // the values of one method share their code
 		return nil

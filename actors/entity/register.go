@@ -26,7 +26,7 @@ import (
 //	func init() { entity.Register[Deposit]("wallet.Deposit") }
 //
 // In a test, the packages of two releases may each register a type under one name: see gendactest.Upgrade. An entity then gets the type
-// whose import path is nearest to that of the package which has called App.
+// whose import path is nearest to that of the package which has called Of or OfProps.
 //
 // Register panics if the name is empty, if the name or T is registered otherwise, or if JSON would lose a field of T.
 func Register[T any](name string) { registry.add(newGoType[T](name)) }
@@ -238,7 +238,7 @@ func unpackGo(name string, body []byte, release string) (any, error) {
 		if known := nearest(types, release); known != nil {
 			return known.decode(body)
 		}
-		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.App in the package of the one that is meant",
+		return nil, fmt.Errorf("%s and %s both register %q, and %s belongs to neither: call entity.Of or OfProps in the package of the one that is meant",
 			packageOf(types[0].t), packageOf(types[1].t), name[len(wire.GoPrefix):], release)
 	}
 }

@@ -58,7 +58,7 @@ func runProps(t *testing.T, props *actor.Props, c entity.Config, f func(*testing
 		if props == nil {
 			props = genserver.Props(func() genserver.Server { return &note{site: s} })
 		}
-		s.newApp, s.Group = entity.App(props, c), entity.In("notes", surroundings{s}.Group)
+		s.newApp, s.Group = entity.OfProps("notes", props, c).App(), entity.In("notes", surroundings{s}.Group)
 		s.start()
 		f(t, s)
 		if err := s.stop(); err != nil {

@@ -31,7 +31,7 @@ type GroupStats struct {
 	KeyFailing                               Trouble // many of them fail, because of one key
 	StateDrifts                              Trouble // a state would behave differently once it is loaded
 	StateTooNew                              Trouble // a key has failed with ErrTooNew
-	TypeChanged                              Trouble // an actor of App or OfProps would misread its state or a durable message
+	TypeChanged                              Trouble // an actor of OfProps would misread its state or a durable message
 
 	// Recent counts the outcomes of the last ten seconds, or of up to a minute if there are few. RecentFailed counts the failures among them.
 	Recent, RecentFailed int

@@ -79,7 +79,7 @@ func newDatabase(t *testing.T, name string) *database {
 
 // use restarts the unit with a store.
 func (s stage) use(store entity.Store) {
-	s.newApp = entity.App(s.props, entity.Config{Store: store})
+	s.newApp = entity.OfProps("notes", s.props, entity.Config{Store: store}).App()
 	s.restart()
 }
 

@@ -31,7 +31,7 @@ func App(kind *cluster.Kind, config entity.Config) func() app.App {
 		panic("grain: App(nil, ...): give the kind, such as NewHelloKind(...)")
 	}
 	props := kind.Props.Clone(actor.WithReceiverMiddleware(identify(kind.Kind)), actor.WithSenderMiddleware(wrapErrors))
-	newHost := entity.App(props, config)
+	newHost := entity.OfProps("", props, config).App() // a unit takes the name of its group from the specification
 	return func() app.App { return host{newHost()} }
 }
 
