@@ -311,10 +311,10 @@ const (
 // stands reports whether the door takes a router's messages, or sends them back.
 func (s doorState) stands() bool { return s == doorOpen || s == doorClosed }
 
-// knockAt asks a door for its state. An open door of an older release answers ErrUnsupported.
+// knockAt asks a door for its state.
 func knockAt(ctx context.Context, system *actor.ActorSystem, door *actor.PID) doorState {
 	switch _, err := process.Call[any](ctx, system, door, knock{system.Address()}); {
-	case err == nil, errors.Is(err, process.ErrUnsupported):
+	case err == nil:
 		return doorOpen
 	case errors.Is(err, errClosed):
 		return doorClosed

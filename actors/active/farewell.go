@@ -46,9 +46,9 @@ type routersOfEpoch struct {
 	addresses map[string]bool
 }
 
-// noteRouter ignores a router of release 0.7, which gives no address and takes nothing back.
+// noteRouter ignores a router of the same member.
 func noteRouter(at hostedInstance, epoch uint64, address string) {
-	if address == "" || address == at.system.Address() {
+	if address == at.system.Address() {
 		return
 	}
 	doors.Lock()

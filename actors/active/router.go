@@ -119,7 +119,7 @@ var _ actor.Process = (*router)(nil)
 
 // SendUserMessage implements actor.Process.
 func (r *router) SendUserMessage(me *actor.PID, envelope any) {
-	if isPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door of an older release would let it in
+	if isPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door would drop it without a dead letter
 		r.drop(envelope)
 		return
 	}

@@ -1,7 +1,6 @@
 package active_test
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -118,35 +117,6 @@ func TestARouterPassesOnMoreThanItCanKeepBeforeItsKnockIsAnswered(t *testing.T) 
 		actorstest.Sleep(time.Second)
 		if got != sent {
 			t.Errorf("%d of %d arrived", got, sent)
-		}
-	})
-}
-
-// An olderDoor refuses a knock as a member of an older release does, and keeps the numbers that it is sent.
-type olderDoor struct {
-	actor.Process
-	got *[]int
-}
-
-func (olderDoor) SendSystemMessage(*actor.PID, any) {}
-
-func (d olderDoor) SendUserMessage(_ *actor.PID, envelope any) {
-	switch msg := actor.UnwrapEnvelopeMessage(envelope).(type) {
-	case *process.Request:
-		process.Respond(msg.From, nil, fmt.Errorf("%w: envelope", process.ErrUnsupported))
-	case *wrapperspb.Int64Value:
-		*d.got = append(*d.got, int(msg.GetValue()))
-	}
-}
-
-func TestARouterReachesAMemberOfAnOlderRelease(t *testing.T) {
-	across(t, func(c *cluster, send func(from, to int), _ func(uint64), got *[]int) {
-		c.system.ProcessRegistry.Add(olderDoor{got: got}, active.ID("till/app", 1))
-		c.choose(&activation{epoch: 1})
-		send(0, 2)
-		actorstest.Sleep(time.Second)
-		if !slices.Equal(*got, []int{0, 1}) {
-			t.Errorf("arrived: %v", *got)
 		}
 	})
 }

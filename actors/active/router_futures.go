@@ -103,7 +103,7 @@ func (*futureCounter) SendSystemMessage(*actor.PID, any) {}
 // Stop implements actor.Process.
 func (*futureCounter) Stop(*actor.PID) {}
 
-// report ignores a refusal: the activation has ended, or its member is of a release that counts nothing.
+// report ignores a refusal: the activation has ended.
 func (c *futureCounter) report() {
 	c.isReportDue.Store(false)
 	_, _ = process.Call[any](c.life, c.system, c.door, futureReport{answered: c.answered.Swap(0), late: c.late.Swap(0)})

@@ -12,9 +12,9 @@ import (
 // The digest of a request has parts. Two requests are the same if one part is.
 //
 //  1. The bytes as they came.
-//  2. The message encoded anew, because release 0.3 encodes maps in any order.
-//  3. For a Go type, its fields that are not empty, by name, because the next release of a program may add or reorder fields. Release 0.4
-//     does not write this part, and accepts any request for a digest that has it.
+//  2. The message encoded anew, because the bytes of a map may come in any order.
+//  3. For a Go type, its fields that are not empty, by name, because the next release of a program may add or reorder fields. A stored
+//     digest may lack this part: see mayBeSameRequest.
 const digestPart = 8
 
 func digestOf(name string, body []byte, msg any) []byte {
@@ -36,7 +36,7 @@ func digestOf(name string, body []byte, msg any) []byte {
 	return slices.Concat(sent, anew, part(statecodec.Essence(msg)))
 }
 
-// sameRequest is true if a digest is missing: a reply of release 0.3 has none, and neither has a redacted one.
+// sameRequest is true if a digest is missing: a reply without a time has none, and neither has a redacted one.
 func sameRequest(a, b []byte) bool {
 	for at := 0; at+digestPart <= min(len(a), len(b)); at += digestPart {
 		if bytes.Equal(a[at:at+digestPart], b[at:at+digestPart]) {

@@ -110,7 +110,7 @@ type ListedMessage struct {
 	From     Address
 	Name     string
 	Type     string        // "timeout" for the next timeout of a genstatem, and "damaged" for what cannot be read
-	Sent     time.Time     // zero for a timeout, and for a message of release 0.4
+	Sent     time.Time     // zero for a timeout, and for a message that is stored without that time
 	Due      time.Time     // zero: at once
 	Every    time.Duration // between repetitions
 	Body     string        // JSON, or base64 for protobuf that the unit does not know; cut at 4 KiB unless the filter has an ID
@@ -195,7 +195,7 @@ func (g *Group) unnoted(ctx context.Context, q *wire.MessageSurvey, at listCurso
 	q = proto.CloneOf(q)
 	q.After = at.after
 	found, err := askUnit(ctx, target, &wire.Survey{Of: &wire.Survey_Unnoted{Unnoted: q}})
-	if errors.Is(err, active.ErrNobody) || errors.Is(err, process.ErrUnsupported) { // the unit's memory is gone, or it is of release 0.6
+	if errors.Is(err, active.ErrNobody) { // the unit's memory is gone
 		err = nil
 	}
 	at.after = found.GetNext()

@@ -36,8 +36,7 @@ type MoveStatus struct {
 // ErrMoveRefused says that a move cannot be started or aborted as it was asked for.
 var ErrMoveRefused = moving.ErrRefused
 
-// StartMove returns once a move is recorded, or the same one is on already. It leaves out the groups that are in the target. All members
-// must run release 0.5 or later; the admin API checks that.
+// StartMove returns once a move is recorded, or the same one is on already. It leaves out the groups that are in the target.
 func StartMove(ctx context.Context, dict *gdict.Dict, m Move) (MoveStatus, error) {
 	r, err := moving.Begin(ctx, dict, moving.Record{Groups: m.Groups, ToStore: m.ToStore, Replace: m.Replace, Adopt: m.Adopt, MaxPause: m.MaxPause})
 	return outcomeOf(r, err)

@@ -3,9 +3,7 @@ package entity_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -191,35 +189,6 @@ func TestAPauseThatIsTooLongEndsAndCountsForNothing(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 		s.stored("a", "")
-	})
-}
-
-// A member of release 0.4 ignores the pause: it claims keys and writes to the source, here behind the last pass.
-func TestAWriteOfAnOldMemberDuringThePauseIsMovedToo(t *testing.T) {
-	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
-		db, dict := newTampered(), s.member.Dict()
-		s.says("a", "", "add x", "x")
-		s.configure(entity.Config{Store: db, Movable: true})
-		record, _ := dict.Find("entity/notes/state/a")
-		var once sync.Once
-		rolledBack := func() {
-			if s.move().Phase == "paused" {
-				once.Do(func() {
-					claim := "entity/notes/claim/0000000007/0000000007"
-					if _, err := dict.StoreMany(actorstest.Context(t), map[string][]byte{claim: []byte("1"), "entity/notes/state/late": record.Value}); err != nil {
-						t.Error(err)
-					}
-					time.AfterFunc(2*time.Second, func() { _, _ = dict.Erase(context.Background(), claim) }) // it is upgraded again
-				})
-			}
-		}
-		db.onImport.Store(&rolledBack)
-		changing := func() {
-			_, _ = dict.Store(actorstest.Context(t), fmt.Sprint("entity/notes/state/k", dict.View().Rev()), record.Value)
-		}
-		db.onExport.Store(&changing) // so that the last pass has something to import
-		s.moves(toStore, "done", "")
-		s.says("late", "", "read", "x")
 	})
 }
 

@@ -121,7 +121,7 @@ func (g *Group) TreatPage(ctx context.Context, t Treatment, f MessageFilter, cur
 // freezeWithin is how long a page waits for a unit to confirm a freeze.
 const freezeWithin = time.Second
 
-// freeze keeps the selected messages from attempts for a time. A unit that is down, or of release 0.5, does not hold up the command.
+// freeze keeps the selected messages from attempts for a time. A unit that is down does not hold up the command.
 func (g *Group) freeze(ctx context.Context, f MessageFilter, lasts time.Duration) {
 	copies, err := copiesOf(g.find, g.name)
 	if err != nil {

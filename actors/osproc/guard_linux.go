@@ -2,7 +2,6 @@ package osproc
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,7 +24,7 @@ import (
 // The lines that a member writes to its guard:
 //   - until N: nanoseconds of CLOCK_BOOTTIME; zero means no deadline. With roles, demote begins then, and a second number says when to kill.
 //   - do and a request.
-//   - term N: ask the command to end by this signal. Zero: somebody else has asked it. Without a number: SIGTERM.
+//   - term N: ask the command to end by this signal. Zero: somebody else has asked it.
 //   - kill.
 //   - signal N: for the command alone.
 //   - undo comes first and alone: another guard was killed, and what it had to do in the end is left. If the member is gone, a request
@@ -342,7 +341,7 @@ func (g *guard) obey(line string) bool {
 	case lineDo:
 		return g.request(arg)
 	case lineTerm:
-		number, err := strconv.Atoi(cmp.Or(arg, "15")) // members of an earlier version send none
+		number, err := strconv.Atoi(arg)
 		g.asked, g.dismissed = true, true
 		if number != 0 {
 			g.signal(syscall.Signal(number))

@@ -107,7 +107,7 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 		a.config = app.Config(strings.TrimSpace(string(text)))
 	}
 	earlier := a.cfg
-	earlier.LaunchEnv = nil // earlier releases compare all of Env
+	earlier.LaunchEnv = nil // an adopted guard's definition may cover all of Env
 	same := told.Definition == way.Definition || told.Definition == earlier.doorway(ctx.Instance()).Definition
 	return told, c.enter(ctx, roleEnvironment(ctx, s)) == nil && noUser == nil && same, nil
 }

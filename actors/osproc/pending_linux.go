@@ -122,7 +122,8 @@ func (c *child) owe(ctx *app.Context) {
 	}
 }
 
-// delegateProof lets the guard of an active command without roles ask the probe if the lease runs out. A guard of an earlier release refuses.
+// delegateProof lets the guard of an active command without roles ask the probe if the lease runs out. An adopted guard may
+// not know the verb, and refuses it.
 func (c *child) delegateProof(ctx *app.Context) {
 	if ctx.Role() != app.Active || c.around.Roles || !c.hooks.proves() {
 		return

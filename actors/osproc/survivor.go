@@ -19,7 +19,7 @@ import (
 //  2. A probe that fails holds up the stop only if there are signs of a survivor. Most probes fail when their service has crashed.
 //  3. Without a probe, the end of the process and of its hooks has to count as the end of the service. A sign to the contrary is a Survivor.
 
-// signs says what suggests that a service outlives its command. The zero value, which earlier releases wrote, suspects every service.
+// signs says what suggests that a service outlives its command. The zero value, as in hooks without the field, suspects every service.
 type signs struct {
 	// None is false if a known client runs the service, if a hook has failed to end it, or if a probe has found it after the command's end.
 	None bool `json:"none"`

@@ -18,7 +18,7 @@ const (
 )
 
 // rightDue returns the next repetition after now, and the period, if a message is more than that period away although its sender has not
-// asked for that. In a message of release 0.7, a displaced repetition cannot be told from a long first delay.
+// asked for that. In a message without the time of its first repetition, a displaced repetition cannot be told from a long first delay.
 func rightDue(m storage.Message, now time.Time) (due time.Time, every time.Duration, isDisplaced bool) {
 	durable, _ := Content(m)
 	every = time.Duration(durable.GetEvery())

@@ -73,7 +73,7 @@ func BeforeTimed(m storage.Message) *storage.Message {
 }
 
 // IsOwnReminder reports whether an entity has sent a message to itself with a delay, or with Every. A named message without a delay is
-// due when it was sent. Release 0.5 reads the clock twice for that, so the two times may differ a little.
+// due when it was sent. In a stored message, the two times may come from two readings of the clock, and differ a little.
 func IsOwnReminder(m storage.Message) bool {
 	if m.From != m.To || m.Due.IsZero() {
 		return false

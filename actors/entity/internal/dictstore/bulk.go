@@ -55,7 +55,7 @@ func (s *Store) Messages(ctx context.Context, q storage.MessageQuery) (page []st
 	return page, nil
 }
 
-// Replies implements storage.ReplyLister. It leaves out the replies of release 0.3, which have no time.
+// Replies implements storage.ReplyLister. It leaves out the replies without a time.
 func (s *Store) Replies(ctx context.Context, q storage.ReplyQuery) (page []storage.Item, err error) {
 	keys := PrefixOf(q.Group)
 	rest := gdict.Range{Prefix: keys.Requests(), Limit: q.Limit}
@@ -150,7 +150,7 @@ func recordsIn(view gdict.View, group string) iter.Seq[storage.Item] {
 	}
 }
 
-// repliesIn dates a reply of release 0.3 from now.
+// repliesIn dates a reply without a time from now.
 func repliesIn(view gdict.View, group string) iter.Seq[storage.Item] {
 	return func(yield func(storage.Item) bool) {
 		all := PrefixOf(group).Requests()

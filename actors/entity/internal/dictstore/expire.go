@@ -18,7 +18,7 @@ const (
 	expiryTries = 3
 )
 
-// Forget implements storage.Store. The time of a reply is within its value. A reply of release 0.3 has no time, and goes with the first
+// Forget implements storage.Store. The time of a reply is within its value. A reply without a time goes with the first
 // later reply that has one.
 func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Time) error {
 	var (
@@ -42,7 +42,7 @@ func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Tim
 	return s.ForgetUndated(ctx, PrefixOf(owner.Group), latest)
 }
 
-// ForgetUndated erases the replies of release 0.3 up to a revision.
+// ForgetUndated erases the replies without a time up to a revision.
 func (s *Store) ForgetUndated(ctx context.Context, keys Prefix, upTo uint64) error {
 	if upTo == 0 {
 		return nil

@@ -23,8 +23,8 @@ import (
 //
 //  1. The guard of the role's dictionary fences its writes, so Open has nothing to do.
 //  2. It reads this member's copy, or on a thin member the leader's. Either has every earlier write of a key: see package ownership.
-//  3. A record exists if its state key does, and has the revision of that key as its version. So a write by release 0.3 or by an operator
-//     changes the version, and one condition covers the machine too.
+//  3. A record exists if its state key does, and has the revision of that key as its version. So a write of the state key alone, as by
+//     an operator, changes the version, and one condition covers the machine too.
 type Store struct {
 	dict *gdict.Dict
 	puts atomic.Uint64 // makes the keys of its messages unique
@@ -80,7 +80,7 @@ func (s *Store) Load(ctx context.Context, of storage.Address) (storage.Record, e
 	return storage.Record{State: state.Value, Machine: machine.Value, Version: state.Rev}, nil
 }
 
-// emptyReply is what release 0.3 has stored as no bytes: an answer of nil.
+// emptyReply is what a stored reply of no bytes means: an answer of nil.
 var emptyReply = []byte{0x08, 0x00}
 
 // Reply implements storage.Store.

@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
@@ -27,7 +25,6 @@ import (
 type worker struct {
 	*genleader.Group
 	dict, server *gdict.Dict
-	isServerOld  bool // it knows only the fields of a query that release 0.5 has
 
 	queries, writes atomic.Int64
 	afterQuery      func(n int64)
@@ -38,22 +35,11 @@ func (w *worker) LeaderCallWithin(ctx context.Context, bounds genleader.Bounds, 
 		w.writes.Add(1)
 		return w.Group.LeaderCallWithin(ctx, bounds, req)
 	}
-	reply, err := w.Group.LeaderCallWithin(ctx, bounds, append([]byte{0}, w.knownFields(req[1:])...))
+	reply, err := w.Group.LeaderCallWithin(ctx, bounds, req)
 	if n := w.queries.Add(1); w.afterQuery != nil {
 		w.afterQuery(n)
 	}
-	return w.knownFields(reply), err
-}
-
-func (w *worker) knownFields(message []byte) (known []byte) {
-	for len(message) > 0 {
-		number, _, n := protowire.ConsumeField(message)
-		if number <= 4 || !w.isServerOld {
-			known = append(known, message[:n]...)
-		}
-		message = message[n:]
-	}
-	return known
+	return reply, err
 }
 
 func check(t *testing.T, err error) {
@@ -63,9 +49,9 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func startWorker(t *testing.T, isServerOld bool) *worker {
+func startWorker(t *testing.T) *worker {
 	limit, quiet := gdict.MaxOps(1<<16), gdict.Logger(slog.New(slog.DiscardHandler))
-	w := &worker{server: gdict.New(gdict.EntityLayout(layout.Keys{}), limit), dict: gdict.New(gdict.EntityLayout(layout.Keys{}), limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"})), isServerOld: isServerOld}
+	w := &worker{server: gdict.New(gdict.EntityLayout(layout.Keys{}), limit), dict: gdict.New(gdict.EntityLayout(layout.Keys{}), limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"}))}
 	members, servers := []genleader.Member{{Name: "server", Incarnation: 1}, {Name: "worker", Incarnation: 1}}, []string{"server"}
 	var groups [2]*genleader.Group
 	linked := make(chan struct{})
@@ -100,10 +86,10 @@ func startWorker(t *testing.T, isServerOld bool) *worker {
 	return w
 }
 
-func withWorker(t *testing.T, isServerOld bool, f func(*testing.T, *worker)) {
+func withWorker(t *testing.T, f func(*testing.T, *worker)) {
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // for the timers of the groups
-		f(t, startWorker(t, isServerOld))
+		f(t, startWorker(t))
 	})
 }
 
@@ -121,13 +107,11 @@ func commit(t *testing.T, s *Store, c storage.Change) uint64 {
 }
 
 func TestTheDictionaryOfAThinMemberIsAStore(t *testing.T) {
-	for _, isServerOld := range []bool{false, true} {
-		storetest.Test(t, func(t *testing.T) storage.Store { return newFencedStores(startWorker(t, isServerOld).dict) })
-	}
+	storetest.Test(t, func(t *testing.T) storage.Store { return newFencedStores(startWorker(t).dict) })
 }
 
 func TestLoadsShareRequests(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		stateOf := func(i int) string { return strings.Repeat(fmt.Sprint(i), 10_000) } // all take several answers
 		for i := range 100 {
 			commit(t, New(w.server), storage.Change{Key: fmt.Sprint(i), Write: true, Record: storage.Record{State: []byte(stateOf(i))}})
@@ -148,28 +132,8 @@ func TestLoadsShareRequests(t *testing.T) {
 	})
 }
 
-func TestARecordThatComesInTwoAnswersIsOfOneWrite(t *testing.T) {
-	withWorker(t, true, func(t *testing.T, w *worker) {
-		var version uint64
-		w.afterQuery = func(n int64) {
-			if text := fmt.Append(nil, n); n < 4 {
-				version = commit(t, New(w.server), storage.Change{Key: "ann", Write: true, Record: storage.Record{State: text, Machine: text, Version: version}})
-			}
-		}
-		store := New(w.dict)
-		r, err := store.Load(t.Context(), ann)
-		if err != nil || string(r.State) != string(r.Machine) {
-			t.Fatalf("the state is %q, and the machine %q: %v", r.State, r.Machine, err)
-		}
-		commit(t, store, storage.Change{Key: "ann", Write: true, Record: storage.Record{State: r.State, Version: r.Version}})
-		if r, _ := New(w.server).Load(t.Context(), ann); len(r.Machine) > 0 {
-			t.Error("a write without a machine has left the former one")
-		}
-	})
-}
-
 func TestAnInboxThatComesInSeveralAnswersHasNoGap(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		put := func(number uint64, body []byte) {
 			_, _ = w.server.Store(t.Context(), PrefixOf("g").inbox("ann")+unnamedID+Hex(0)+Hex(number), EncodeMessage(storage.Message{Body: body}))
 		}
@@ -189,7 +153,7 @@ func TestAnInboxThatComesInSeveralAnswersHasNoGap(t *testing.T) {
 }
 
 func TestAWorkerIsToldOnlyOfItsOwnDueMessages(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		var all []storage.Message
 		var want []storage.Wake
 		for i := range 40 {
@@ -208,7 +172,7 @@ func TestAWorkerIsToldOnlyOfItsOwnDueMessages(t *testing.T) {
 }
 
 func TestRepliesExpireInBulk(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		young := wire.AppendRemembered(nil, nil, 30)
 		replies := []storage.Reply{{ID: "young", Value: young}}
 		for i := range 5000 {
@@ -228,7 +192,7 @@ func TestRepliesExpireInBulk(t *testing.T) {
 }
 
 func TestAReminderThatIsPutOffDuringAReadHidesNoOther(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		remind := func(name int, due int64) {
 			commit(t, New(w.server), storage.Change{Key: "ann", Put: []storage.Message{{To: ann, Name: fmt.Sprint(name), Due: time.Unix(due, 0)}}})
 		}
@@ -249,7 +213,7 @@ func TestAReminderThatIsPutOffDuringAReadHidesNoOther(t *testing.T) {
 }
 
 func TestAWorkersMessagesKeepTheirOrderAfterALargeTurn(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		store := New(w.dict)
 		commit(t, store, storage.Change{Key: "bob", Put: slices.Repeat([]storage.Message{{To: ann}}, 20)})
 		commit(t, store, storage.Change{Key: "bob", Put: []storage.Message{{To: ann, Body: []byte("last")}}})
@@ -261,7 +225,7 @@ func TestAWorkersMessagesKeepTheirOrderAfterALargeTurn(t *testing.T) {
 }
 
 func TestTheDataOfAMoveStaysLocalUntilTheMoverStops(t *testing.T) {
-	withWorker(t, false, func(t *testing.T, w *worker) {
+	withWorker(t, func(t *testing.T, w *worker) {
 		isLocal := func() bool {
 			time.Sleep(time.Minute)
 			return w.dict.View().Follows(PrefixOf("g").State("ann"))

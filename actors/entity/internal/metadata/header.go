@@ -14,8 +14,7 @@ import (
 )
 
 // Baggage and header travel in the field trace of wire.Request, behind the span: a zero byte, the W3C baggage, a zero byte, and the header
-// as a URL query. None of the texts has a zero byte. Without a span, its fixed part is all zeros. Release 0.4 takes the additions for a
-// malformed trace state, and drops that.
+// as a URL query. None of the texts has a zero byte. Without a span, its fixed part is all zeros.
 
 // maxMetadata bounds the encoded span, baggage and header of one message.
 const maxMetadata = 32 << 10

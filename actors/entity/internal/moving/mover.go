@@ -220,8 +220,7 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if m.at.Phase != Paused {
 		return p.copy(ctx)
 	}
-	still := m.unit.Dict.View()
-	for ; m.unit.awaitedBy(still, m.at.Record) != ""; still = m.unit.Dict.View() {
+	for m.unit.awaitedBy(m.unit.Dict.View(), m.at.Record) != "" { // a claim is conditional on the move's record, so none follows
 		if p.advanced(); !timing.Sleep(ctx, stillEvery) {
 			return 0, context.Cause(ctx)
 		}
@@ -232,22 +231,7 @@ func (m *mover) copy(ctx context.Context, p *pass) (items int, err error) {
 	if err := p.carryNotes(ctx, dictstore.New(m.unit.Dict, m.at.Unchanged(), gdict.UsingReserve())); err != nil {
 		return 0, err
 	}
-	return items, m.confirmStill(ctx, still.Rev())
-}
-
-// confirmStill fails if a unit in the source has claimed keys after a revision. A member of release 0.4 knows of no pause, so it may have
-// written behind the last pass.
-func (m *mover) confirmStill(ctx context.Context, since uint64) error {
-	view, err := m.unit.Dict.Read(ctx, gdict.Linearizable)
-	if err != nil {
-		return err
-	}
-	for group, theirs := range m.unit.claimsIn(view, m.at.Source()) {
-		if theirs.IsClaimedAfter(view, since) {
-			return fmt.Errorf("a unit of %s has started during the pause; all members need release 0.5", group)
-		}
-	}
-	return nil
+	return items, nil
 }
 
 func (m *mover) purge(ctx context.Context, store storage.BulkStore, advanced func()) error {

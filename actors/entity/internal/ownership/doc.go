@@ -8,6 +8,5 @@
 // the cluster lets its epoch act, so that of a member which is cut off ends as its unit does.
 //
 // An actor that is stuck in a callback would keep all keys of its unit waiting. So the unit abandons it, and stores a hold of that one key
-// before it replaces its claim. A hold counts as a claim does. Release 0.3 ignores holds, which loses no write: the abandoned actor stores
-// and answers nothing.
+// before it replaces its claim. A hold counts as a claim does.
 package ownership

@@ -92,11 +92,6 @@ func (g Group) HasLowerUnit(view gdict.View, number int) bool {
 	return g.some(view, func(held claim) bool { return held.number < number && g.counts(held) })
 }
 
-// IsClaimedAfter reports whether a unit has claimed keys after a revision, even if it has ended since.
-func (g Group) IsClaimedAfter(view gdict.View, rev uint64) bool {
-	return g.some(view, func(held claim) bool { return !held.isPaused() && held.Rev > rev })
-}
-
 // Count counts the units that serve keys, and those that have paused for a move.
 func (g Group) Count(view gdict.View) (serving, paused int) {
 	for held := range g.all(view) {

@@ -20,7 +20,7 @@ func (t Ticks) Add(now time.Time) Ticks {
 
 // Horizon returns the time before which replies have expired. While the ticks are ahead of the time, they alone stamp replies, and judge them.
 func (t Ticks) Horizon(now time.Time, every time.Duration) time.Time {
-	oldest := slices.Min(t[:]) // release 0.7 may add a lower tick
+	oldest := slices.Min(t[:]) // stored ticks may be out of order
 	if t.Latest().After(now) {
 		return time.UnixMicro(oldest)
 	}

@@ -33,7 +33,7 @@ type StaleError struct {
 	mark  Mark
 }
 
-// unmarked stands for a move by release 0.5, which has left no mark.
+// unmarked stands for a recorded move that has left no mark in the store.
 var unmarked = Mark{Epoch: 1, ToStore: true}
 
 func (e *StaleError) Error() string {

@@ -40,7 +40,7 @@ type revisionMark struct {
 	at  time.Time
 }
 
-// eraseOld erases the records of units that have ended, and the replies of release 0.3.
+// eraseOld erases the records of units that have ended, and the replies without a time.
 func (c *Conn) eraseOld(ctx context.Context, mark *revisionMark) error {
 	copies, _ := c.Copies.Count()
 	errs := []error{

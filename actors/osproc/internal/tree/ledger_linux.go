@@ -19,7 +19,7 @@ const (
 	slotSize = 2048
 	// slotStride leaves room for a note behind each slot. Only the pages that are written take memory.
 	slotStride = 256 << 10
-	// slotVariable tells a guard its slot. It is no argument, because guards of earlier versions refuse those that they do not know.
+	// slotVariable tells a guard its slot.
 	slotVariable = "GENDAC_GUARD_SLOT"
 )
 
@@ -64,7 +64,7 @@ func Ledger() (*os.File, error) {
 
 // A Slot is the place of one guard in a ledger.
 type Slot struct {
-	file  *os.File // nil: there is none, or it was released
+	file  *os.File // nil: it was released
 	at    int64
 	swept bool
 
@@ -100,13 +100,10 @@ func allocate() (at int64) {
 	return ledger.end - slotStride
 }
 
-// inherit locks the slot that StartGuard has given to this process. Members of earlier versions give none.
+// inherit locks the slot that StartGuard has given to this process.
 func inherit() (s *Slot, useCgroup bool, err error) {
 	s = &Slot{}
-	text, given := os.LookupEnv(slotVariable)
-	if !given {
-		return s, false, nil
-	}
+	text := os.Getenv(slotVariable)
 	var fd int
 	if _, err = fmt.Sscan(text, &fd, &s.at, &useCgroup); err == nil {
 		err = unix.FcntlFlock(uintptr(fd), unix.F_SETLK, s.lock())

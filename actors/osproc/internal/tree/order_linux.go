@@ -26,9 +26,6 @@ func RankOf(unit string, place int) Rank {
 }
 
 func (s *Slot) share(at int64, how int16) error {
-	if s.file == nil {
-		return nil
-	}
 	return unix.FcntlFlock(s.file.Fd(), unix.F_SETLK, &unix.Flock_t{Type: how, Start: at, Len: 1})
 }
 

@@ -46,7 +46,7 @@ type Tree struct {
 	former []*os.File // ledgers, which stay open: closing any descriptor of a file releases all locks on it
 }
 
-// New makes this process a subreaper and records its tree in the slot that it has inherited, if any. Cleanup says that there is more to do at
+// New makes this process a subreaper and records its tree in the slot that it has inherited. Cleanup says that there is more to do at
 // the end than killing processes.
 func New(cleanup bool) (*Tree, error) {
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
