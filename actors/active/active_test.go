@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -77,13 +78,13 @@ func (c *cluster) receive(epoch uint64, take func(sent any)) *activation {
 
 func (c *cluster) begin(a *activation, take func(sent any)) *activation {
 	a.pid = c.system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
-		if msg, is := ctx.Message().(*active.Message); is {
+		if msg, is := ctx.Message().(*doors.Message); is {
 			if sent, ok := msg.Take(); ok {
 				take(sent)
 			}
 		}
 	}))
-	a.shut = active.Open(c.system, "till/app", a.epoch, a, a.pid)
+	a.shut = doors.Open(c.system, "till/app", a.epoch, a, a.pid)
 	c.choose(a)
 	return a
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -33,7 +34,7 @@ func hookAt(system *actor.ActorSystem, id string, posted func()) *actor.PID {
 
 // sendAsRouter gives a router's first message to the door of epoch 1.
 func sendAsRouter(system *actor.ActorSystem) {
-	door := system.NewLocalPID(active.ID("till/app", 1))
+	door := system.NewLocalPID(doors.ID("till/app", 1))
 	proc, _ := system.ProcessRegistry.Get(door)
 	proc.(process.Routed).SendRouted(door, "hello", system.Address(), 1)
 }
@@ -52,7 +53,7 @@ func TestTheEndOfARoleWaitsForAMessageThatHasPassedTheDoor(t *testing.T) {
 			case <-time.After(50 * time.Millisecond):
 			}
 		})
-		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
+		doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
 		sendAsRouter(system)
 		<-ended
 	}
@@ -65,7 +66,7 @@ func TestAMessageGoesBackFromADoorThatIsNotShutYet(t *testing.T) {
 			hookAt(system, departure.RouterID("till/app"), func() { reached = append(reached, "router") })
 			instance := hookAt(system, "instance", func() { reached = append(reached, "instance") })
 			leaving := &departure.Departure{}
-			active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
+			doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
 			end(leaving)
 			if sendAsRouter(system); !slices.Equal(reached, []string{"router"}) {
 				t.Errorf("after %s, the message has reached %v", name, reached)
@@ -76,13 +77,13 @@ func TestAMessageGoesBackFromADoorThatIsNotShutYet(t *testing.T) {
 
 func TestAMessageGoesBackFromADoorThatIsBeingOpenedAgain(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		defer active.RemoveClosedDoors(system)
+		defer doors.RemoveClosed(system)
 		returned := 0
 		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
 		failed := &departure.Departure{}
 		failed.FailStart()
-		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failed)}, hookAt(system, "instance", func() {}))()
-		defer active.Serve(system, "till/app", 1, direct("handler"))()
+		doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failed)}, hookAt(system, "instance", func() {}))()
+		defer doors.Serve(system, "till/app", 1, direct("handler"))()
 		if sendAsRouter(system); returned != 1 {
 			t.Errorf("the message has gone back %d times", returned)
 		}
@@ -93,7 +94,7 @@ func TestARouterKeepsAMessageWhileTheDoorIsBeingOpened(t *testing.T) {
 	on(t, func(t *testing.T, c *cluster, _ *active.Target) {
 		routers := &active.Routers{}
 		defer routers.Close()
-		defer active.Serve(c.system, "till/app", 1, direct("handler"))()
+		defer doors.Serve(c.system, "till/app", 1, direct("handler"))()
 		c.choose(&activation{epoch: 1})
 		c.system.Root.Send(active.New(c.system, "till/app", c, routers).Router(), "hello")
 		arrived := make(chan any, 1)
@@ -122,15 +123,15 @@ func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
 		"a shut that overtakes Take": {func(s scene) { s.leaving.IsStarting.Store(false); s.shut(); s.take() }, ""},
 	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			defer active.RemoveClosedDoors(system)
+			defer doors.RemoveClosed(system)
 			var reached []string
-			var msg *active.Message
+			var msg *doors.Message
 			hookAt(system, departure.RouterID("till/app"), func() { reached = append(reached, "router") })
-			instance := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) { msg, _ = ctx.Message().(*active.Message) }))
+			instance := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) { msg, _ = ctx.Message().(*doors.Message) }))
 			leaving := &departure.Departure{}
 			leaving.IsStarting.Store(true)
 			held := endingRole{context.WithValue(t.Context(), departure.Key{}, leaving), &role{}}
-			shut := active.Open(system, "till/app", 1, held, instance)
+			shut := doors.Open(system, "till/app", 1, held, instance)
 			sendAsRouter(system)
 			actorstest.Sleep(time.Millisecond)
 			take := func() {
@@ -153,12 +154,12 @@ type endingRole struct {
 
 func TestADoorThatIsShutDuringAStartSendsLaterMessagesBack(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-		defer active.RemoveClosedDoors(system)
+		defer doors.RemoveClosed(system)
 		returned := 0
 		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
 		leaving := &departure.Departure{}
 		leaving.IsStarting.Store(true)
-		active.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(system, "instance", func() {}))()
+		doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(system, "instance", func() {}))()
 		if sendAsRouter(system); returned != 1 {
 			t.Errorf("the message has gone back %d times", returned)
 		}

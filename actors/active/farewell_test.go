@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -58,14 +59,14 @@ func TestARouterThatLagsBehindAStopLosesNothing(t *testing.T) {
 				back := stallingLink{make(link, 256), stop.Add(c.back[0]), stop.Add(c.back[1]), hasEnded}
 				defer close(out.link)
 				defer close(back.link)
-				defer active.RemoveClosedDoors(there)
+				defer doors.RemoveClosed(there)
 				go out.deliver(process.Connect(there, back), "here:1")
 				go back.deliver(process.Connect(here, out), "there:1")
 				view, routers, leaving := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}, &departure.Departure{}
 				defer routers.Close()
 				role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
 				instance := there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
-				shut := active.Open(there, "till/app", 1, role, instance)
+				shut := doors.Open(there, "till/app", 1, role, instance)
 				view.choose(&activation{epoch: 1})
 				router := active.New(here, "till/app", firstThere{view}, routers).Router()
 				if !c.isNew {
@@ -73,7 +74,7 @@ func TestARouterThatLagsBehindAStopLosesNothing(t *testing.T) {
 				}
 				if actorstest.Sleep(time.Until(stop)); c.hasRestarted {
 					shut()
-					shut = active.Open(there, "till/app", 1, role, instance)
+					shut = doors.Open(there, "till/app", 1, role, instance)
 				}
 				leaving.Close()
 				shut()

@@ -11,6 +11,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -92,7 +93,7 @@ type router struct {
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
-	near     *door          // the open door of that location, if it is on this member; it saves a lookup
+	near     *doors.Door    // the open door of that location, if it is on this member; it saves a lookup
 	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
 	absent   location       // the latest remote door that a knock has not found
@@ -115,11 +116,14 @@ type waiting struct {
 	isBack   bool // the message has come back, so its future is followed already
 }
 
-var _ actor.Process = (*router)(nil)
+var (
+	_ actor.Process   = (*router)(nil)
+	_ process.Counted = (*router)(nil)
+)
 
 // SendUserMessage implements actor.Process.
 func (r *router) SendUserMessage(me *actor.PID, envelope any) {
-	if isPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door would drop it without a dead letter
+	if doors.IsPoison(actor.UnwrapEnvelopeMessage(envelope)) { // the door would drop it without a dead letter
 		r.drop(envelope)
 		return
 	}
@@ -166,7 +170,7 @@ func (r *router) beginDrain() {
 // drop makes a dead letter of a message that has reached nobody. A caller is told so first, since a dead letter is no proof of it.
 // It is called without mu.
 func (r *router) drop(envelope any) {
-	refuse(r.me, actor.UnwrapEnvelopeMessage(envelope))
+	doors.Refuse(r.me, actor.UnwrapEnvelopeMessage(envelope))
 	r.target.system.DeadLetter.SendUserMessage(r.me, envelope)
 }
 
@@ -215,17 +219,17 @@ func (r *router) knock(changed <-chan struct{}) {
 		case <-ctx.Done():
 		}
 	})
-	state := knockAt(ctx, r.target.system, door)
+	state := doors.Knock(ctx, r.target.system, door)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch state {
-	case doorOpen:
+	case doors.Opened:
 		r.open = at
-	case doorClosed:
+	case doors.Closed:
 		r.hold(at)
-	case doorGone:
+	case doors.Gone:
 		r.absent = at
-	case doorSilent:
+	case doors.Silent:
 	}
 }
 
@@ -344,13 +348,13 @@ type farDoor interface {
 
 // doorProcess returns the process behind the latest location. It is called with mu held.
 func (r *router) doorProcess() (_ actor.Process, lives bool) {
-	if r.near != nil && !r.near.isShut.Load() {
+	if r.near != nil && !r.near.IsShut() {
 		return r.near, true
 	}
 	r.near = nil
 	proc, lives := r.target.system.ProcessRegistry.Get(r.door)
-	if d, is := proc.(*door); is {
-		if d.target.Load() == nil { // the door is registered, but not open yet
+	if d, is := proc.(*doors.Door); is {
+		if !d.WasOpened() { // the door is registered, but not open yet
 			return nil, false
 		}
 		r.near = d
@@ -377,7 +381,7 @@ func (r *router) TallyFor(req any) *outcome.Tally {
 		return nil
 	}
 	proc, _ := r.target.system.ProcessRegistry.GetLocal(present.pid.GetId())
-	if d, isOpen := proc.(*door); isOpen {
+	if d, isOpen := proc.(*doors.Door); isOpen {
 		return d.TallyFor(req)
 	}
 	return nil

@@ -3,16 +3,14 @@ package active
 import (
 	"context"
 	"errors"
-	"math"
 	"strconv"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/internal/departure"
-	"github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -106,32 +104,5 @@ func (*futureCounter) Stop(*actor.PID) {}
 // report ignores a refusal: the activation has ended.
 func (c *futureCounter) report() {
 	c.isReportDue.Store(false)
-	_, _ = process.Call[any](c.life, c.system, c.door, futureReport{answered: c.answered.Swap(0), late: c.late.Swap(0)})
-}
-
-// A futureReport is a request that the door answers itself.
-type futureReport struct{ answered, late uint32 }
-
-const futureReportName = "active.futures"
-
-// Carried implements process.Carried.
-func (r futureReport) Carried() (as string, body any) {
-	return futureReportName, wrapperspb.UInt64(uint64(r.answered)<<32 | uint64(r.late))
-}
-
-func init() {
-	process.CarryAs(futureReportName, func(body any) any {
-		both, _ := body.(*wrapperspb.UInt64Value)
-		return futureReport{answered: uint32(both.GetValue() >> 32), late: uint32(both.GetValue() & math.MaxUint32)}
-	})
-}
-
-var errFutureLate = errors.New("the actor has not answered a RequestFuture within its timeout, or has sent it to the dead letters")
-
-// addTo counts the outcomes in a tally, which may be nil.
-func (r futureReport) addTo(tally *outcome.Tally) {
-	if tally != nil {
-		tally.AddMany(int(r.answered), outcome.Answered, "", nil)
-		tally.AddMany(int(r.late), outcome.Unanswered, "", errFutureLate)
-	}
+	_, _ = process.Call[any](c.life, c.system, c.door, doors.FutureReport{Answered: c.answered.Swap(0), Late: c.late.Swap(0)})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -23,9 +24,8 @@ func (all *Routers) Linger(ctx context.Context, system *actor.ActorSystem) {
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
-	farewells := farewellsOf(system)
-	sayFarewells(ctx, system, farewells)
-	for stays := len(farewells) > 0 || all.has((*router).keepsMessages); stays; stays = all.has((*router).awaitsMove) {
+	hasFarRouters := doors.SayFarewells(ctx, system)
+	for stays := hasFarRouters || all.has((*router).keepsMessages); stays; stays = all.has((*router).awaitsMove) {
 		select {
 		case <-time.After(lingerFor):
 		case <-ctx.Done():

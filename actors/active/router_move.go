@@ -8,6 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,8 +25,6 @@ import (
 // no longer closed.
 
 const (
-	// longestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
-	longestMove = 70 * time.Second
 	// collectWithin bounds the silence of a former door, and is the least time for any knock.
 	collectWithin = time.Second
 	// knockEvery is the time between two knocks at a closed door.
@@ -40,7 +41,7 @@ type move struct {
 	knockedAt time.Time // when the latest knock at its door ended
 }
 
-func (m move) isUnderWay() bool { return !m.began.IsZero() && time.Since(m.began) < longestMove }
+func (m move) isUnderWay() bool { return !m.began.IsZero() && time.Since(m.began) < doors.LongestMove }
 
 // holds reports whether a location is to be sent nothing more.
 func (m move) holds(at location) bool { return at == m.from && m.isUnderWay() }
@@ -145,10 +146,10 @@ func (r *router) isStillReturning(former location) bool {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(r.life, collectWithin)
 	defer cancel()
-	state := knockAt(ctx, r.target.system, r.target.doorAt(former))
+	state := doors.Knock(ctx, r.target.system, r.target.doorAt(former))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return state == doorSilent && r.move.seenAt.After(began)
+	return state == doors.Silent && r.move.seenAt.After(began)
 }
 
 // lookForRestart ends a move whose door has opened again, or is gone. All has come back before the door's answer.
@@ -162,19 +163,19 @@ func (r *router) lookForRestart() {
 	}
 	ctx, cancel := context.WithTimeout(r.life, collectWithin)
 	defer cancel()
-	state := knockAt(ctx, r.target.system, r.target.doorAt(at))
+	state := doors.Knock(ctx, r.target.system, r.target.doorAt(at))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.requeue()
 	r.move.knockedAt = time.Now()
 	switch state {
-	case doorOpen:
+	case doors.Opened:
 		r.move = move{seenAt: time.Now()}
 		r.flush()
-	case doorGone:
+	case doors.Gone:
 		r.move = move{seenAt: time.Now()}
 		r.open = location{}
-	case doorClosed, doorSilent:
+	case doors.Closed, doors.Silent:
 	}
 }
 
@@ -190,7 +191,7 @@ func (r *router) confirm(at location) {
 	r.mu.Lock()
 	r.unconfirmed = location{}
 	r.mu.Unlock()
-	if knockAt(r.life, r.target.system, r.target.doorAt(at)).stands() {
+	if doors.Knock(r.life, r.target.system, r.target.doorAt(at)).Stands() {
 		return
 	}
 	r.mu.Lock()
@@ -201,4 +202,24 @@ func (r *router) confirm(at location) {
 			r.target.system.Logger().Warn("an active is gone or silent, and may not have got a router's last messages", slog.String("instance", r.target.instance))
 		})
 	}
+}
+
+// takeFarewell answers a farewell, and reports whether a message is one.
+func (r *router) takeFarewell(envelope any) bool {
+	call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request)
+	if !isCall {
+		return false
+	}
+	word, is := call.Body.(doors.Farewell)
+	if !is {
+		return false
+	}
+	r.mu.Lock()
+	if r.at.epoch == word.Epoch {
+		r.hold(r.at)
+		r.open = location{}
+	}
+	r.mu.Unlock()
+	process.Respond(call.From, nil, nil)
+	return true
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -52,7 +53,7 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		defer unlink()
 		leaving := &departure.Departure{}
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
 		time.AfterFunc(50*time.Millisecond, func() { // after the router's knock, and before its messages
 			leaving.Close()
 			shut()
@@ -84,7 +85,7 @@ func TestARouterWaitsAsLongAsItsBacklogComesBack(t *testing.T) {
 		defer unlink()
 		leaving := &departure.Departure{}
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		shut := active.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
 		time.AfterFunc(50*time.Millisecond, func() {
 			leaving.Close()
 			shut()
@@ -144,11 +145,11 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 		leaving.Close()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
 		instance := there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
-		active.Open(there, "unused/app", 1, role, instance)()
+		doors.Open(there, "unused/app", 1, role, instance)()
 		lingers("without routers", &active.Routers{}, there, 0)
 
 		leaving = &departure.Departure{}
-		shut := active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
+		shut := doors.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, instance)
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		here.Root.Send(router, wrapperspb.Int64(1))
@@ -187,7 +188,7 @@ func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 		}()
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
-		defer active.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
+		defer doors.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		for n := range int64(5) {
@@ -214,7 +215,7 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			defer unlink()
 			var inOrder atomic.Int64
 			instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
-				if msg, is := ctx.Message().(*active.Message); is {
+				if msg, is := ctx.Message().(*doors.Message); is {
 					n := msg.Envelope().Message.(*wrapperspb.Int64Value).GetValue()
 					inOrder.CompareAndSwap(n, n+1)
 				}
@@ -223,8 +224,8 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			failing.SetTree(struct{ departure.Tree }{})
 			role := leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}
 			const failsAt = 998 * time.Millisecond
-			time.AfterFunc(failsAt, active.Open(there, "till/app", 1, role, instance))
-			time.AfterFunc(failsAt+down, func() { active.Open(there, "till/app", 1, role, instance) })
+			time.AfterFunc(failsAt, doors.Open(there, "till/app", 1, role, instance))
+			time.AfterFunc(failsAt+down, func() { doors.Open(there, "till/app", 1, role, instance) })
 
 			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 			defer routers.Close()
@@ -242,7 +243,7 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			if inOrder.Load() != 1200 {
 				t.Errorf("down for %v: %d messages have arrived in order", down, inOrder.Load())
 			}
-			active.Open(there, "till/app", 1, role, instance)()
+			doors.Open(there, "till/app", 1, role, instance)()
 			if err := here.Root.RequestFuture(router, wrapperspb.Int64(-1), 12*time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("without a restart: %v", err)
 			}
@@ -260,7 +261,7 @@ func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
 			defer unlink()
 			var inOrder atomic.Int64
 			second := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
-				if msg, is := ctx.Message().(*active.Message); is {
+				if msg, is := ctx.Message().(*doors.Message); is {
 					n := msg.Envelope().Message.(*wrapperspb.Int64Value).GetValue()
 					inOrder.CompareAndSwap(n, n+1)
 				}
@@ -274,17 +275,17 @@ func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
 					time.Sleep(msg)
 					failing.FailStart()
 					ctx.Send(ctx.Self(), "done")
-				case *active.Message:
+				case *doors.Message:
 					time.Sleep(each)
 					msg.Take()
 				case string:
 					shut()
 					ctx.Stop(ctx.Self())
-					active.Open(there, "till/app", 1, role, second)()
-					active.Open(there, "till/app", 1, leavingRole{t.Context()}, second)
+					doors.Open(there, "till/app", 1, role, second)()
+					doors.Open(there, "till/app", 1, leavingRole{t.Context()}, second)
 				}
 			}))
-			shut = active.Open(there, "till/app", 1, role, first)
+			shut = doors.Open(there, "till/app", 1, role, first)
 			there.Root.Send(first, 298*time.Millisecond)
 
 			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
@@ -308,14 +309,14 @@ func TestADoorTakesMessagesAgainAlthoughAllThatWentBackHaveExpired(t *testing.T)
 		there, unlink := linkedTo(here, 100*time.Millisecond)
 		defer unlink()
 		instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
-			if msg, is := ctx.Message().(*active.Message); is {
+			if msg, is := ctx.Message().(*doors.Message); is {
 				if sent, ok := msg.Take(); ok {
 					ctx.Send(msg.Envelope().Sender, sent)
 				}
 			}
 		}))
 		failing := &departure.Departure{}
-		shut := active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}, instance)
+		shut := doors.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}, instance)
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
 		c.choose(&activation{epoch: 1})
@@ -330,7 +331,7 @@ func TestADoorTakesMessagesAgainAlthoughAllThatWentBackHaveExpired(t *testing.T)
 		if ask() == nil {
 			t.Error("a start that has failed has answered")
 		}
-		active.Open(there, "till/app", 1, &role{}, instance)
+		doors.Open(there, "till/app", 1, &role{}, instance)
 		_ = ask() // so does this one
 		for n := range 3 {
 			if err := ask(); err != nil {
@@ -355,7 +356,7 @@ func TestAFarRouterRecoversFromALongOutageUnderSteadyTraffic(t *testing.T) {
 		}
 		send(800)
 		var arrived atomic.Int64
-		active.Open(there, "till/app", 1, &role{}, hookAt(there, "instance", func() { arrived.Add(1) }))
+		doors.Open(there, "till/app", 1, &role{}, hookAt(there, "instance", func() { arrived.Add(1) }))
 		c.choose(&activation{epoch: 1})
 		if send(600); arrived.Load() < 1000 {
 			t.Errorf("%d messages have arrived; 600 are new, and 500 were waiting", arrived.Load())
@@ -371,7 +372,7 @@ func TestARouterHoldsItsMessagesAtADoorThatIsNotShutYet(t *testing.T) {
 			there, unlink := linkedTo(here, time.Millisecond)
 			defer unlink()
 			leaving := &departure.Departure{}
-			active.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(there, "instance", func() {}))
+			doors.Open(there, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(there, "instance", func() {}))
 			end(leaving)
 			var returned atomic.Int64
 			c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -39,7 +40,7 @@ func TestWhoeverHearsOfARoutersLossMaySendToThatRouter(t *testing.T) {
 	}
 	openThere := func(s scene) (shut func()) {
 		defer s.choose(&activation{epoch: 1})
-		return active.Open(s.there, "till/app", 1, &role{}, hookAt(s.there, "instance", func() {}))
+		return doors.Open(s.there, "till/app", 1, &role{}, hookAt(s.there, "instance", func() {}))
 	}
 	losses := map[string]func(scene){
 		"nobody is active": func(s scene) { s.send(wrapperspb.Int64(1)) },
@@ -55,7 +56,7 @@ func TestWhoeverHearsOfARoutersLossMaySendToThatRouter(t *testing.T) {
 		"a future expires on its way back": func(s scene) {
 			failing := &departure.Departure{}
 			role := leavingRole{context.WithValue(context.Background(), departure.Key{}, failing)}
-			shut := active.Open(s.there, "till/app", 1, role, hookAt(s.there, "instance", func() {}))
+			shut := doors.Open(s.there, "till/app", 1, role, hookAt(s.there, "instance", func() {}))
 			s.choose(&activation{epoch: 1})
 			s.send(wrapperspb.Int64(1))
 			actorstest.Sleep(100 * time.Millisecond)

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -29,7 +30,7 @@ func TestAHandlerServesOnlyWhileItsRoleIsHeld(t *testing.T) {
 			}
 		}
 		expect("without an activation", "")
-		stop := active.Serve(c.system, "till/app", 1, direct("handler"))
+		stop := doors.Serve(c.system, "till/app", 1, direct("handler"))
 		c.choose(&activation{epoch: 1})
 		expect("before the door is open", "")
 		a := c.activate(1, func(_ *activation, call *process.Request) {
@@ -38,14 +39,14 @@ func TestAHandlerServesOnlyWhileItsRoleIsHeld(t *testing.T) {
 		expect("with the role", "handler")
 		stop()
 		expect("after stop", "mailbox")
-		stop = active.Serve(c.system, "till/app", 1, direct("another"))
+		stop = doors.Serve(c.system, "till/app", 1, direct("another"))
 		expect("served again", "another")
 		a.Store(true)
 		expect("after the lease", "")
 		a.shut()
 		stop()
-		active.Serve(c.system, "till/app", 1, direct("late"))()
-		if _, left := c.system.ProcessRegistry.GetLocal(active.ID("till/app", 1)); left {
+		doors.Serve(c.system, "till/app", 1, direct("late"))()
+		if _, left := c.system.ProcessRegistry.GetLocal(doors.ID("till/app", 1)); left {
 			t.Error("a door is left")
 		}
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -100,7 +101,7 @@ func (t *Target) locate() (location, bool) {
 }
 
 func (t *Target) doorAt(at location) *actor.PID {
-	return actor.NewPID(at.address, ID(t.instance, at.epoch))
+	return actor.NewPID(at.address, doors.ID(t.instance, at.epoch))
 }
 
 // present is PID for calls, which share one PID for each activation.

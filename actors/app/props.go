@@ -14,13 +14,6 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A Relay is an App that passes its messages on to another actor.
-type Relay interface {
-	App
-	// Relay is called instead of Receive, and gets the message with its sender and its header.
-	Relay(ctx *Context, envelope *actor.MessageEnvelope)
-}
-
 // Props makes an application of any actor, for a specification of your own. Otherwise prefer program.Pair, Pool or Singleton, which take
 // the actor's Props and run it as described here.
 //
@@ -53,7 +46,7 @@ type Relay interface {
 // A panic of the actor is a failure of the instance, and so is a restart that its supervision orders. If the actor stops by itself, its work
 // is done: see Context.End. Stop succeeds only when every descendant and every function of Context.Go has ended. When most of the stop
 // timeout is over, or the lease ends, all actors that are left are stopped at once. If one still does not end, Stop fails and says where it
-// blocks. The tree is then abandoned: see Hang. The instance can start here again under another epoch.
+// blocks. The tree is then abandoned, which raises the alarm actor-hung. The instance can start here again under another epoch.
 //
 // As in Proto.Actor, a message to a PID reaches whichever actor has its name, also in a later tree. So cancel your timers at *actor.Stopping.
 // An actor of Proto.Actor's persistence fails under a name with @GROUP, unless its provider finds the same journal there.
@@ -99,10 +92,7 @@ type actorApp struct {
 	unended *mailGuard
 }
 
-var (
-	_ Relay   = (*actorApp)(nil)
-	_ Checked = (*actorApp)(nil)
-)
+var _ Checked = (*actorApp)(nil)
 
 // startAtMost is longer than any start timeout: the controller ends the Context when that is over.
 const startAtMost = 24 * time.Hour
@@ -198,7 +188,7 @@ func (a *actorApp) Health(ctx context.Context) error {
 	return guard.check(ctx)
 }
 
-// Relay passes a message on to the actor that takes the calls.
+// Relay implements appctrl.Relay: it passes a message on to the actor that takes the calls.
 func (a *actorApp) Relay(ctx *Context, envelope *actor.MessageEnvelope) {
 	if guard := a.now.Load(); guard != nil {
 		if guard.route.send(envelope) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
 	"github.com/gendac/gendac/actors/internal/stacks"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,33 +23,26 @@ import (
 //  2. While anything of it runs, the instance does not start again under its epoch, so the epoch fences what it may still write.
 //  3. A start under another epoch takes the names of its actors, and their late end leaves those names alone.
 
-// A Hang is a tree of Props that was abandoned, and has not ended since.
-type Hang struct {
-	Instance string
-	Since    time.Time // when it was abandoned
-	Why      string    // which actor blocks, and where
-	Epoch    uint64    // the epoch of the role that was abandoned
-	HasRun   bool      // the start of that role had succeeded
-}
-
-// abandonedTrees has the Hang of each *mailGuard.
+// abandonedTrees has the hangs.Hang of each *mailGuard.
 var abandonedTrees sync.Map
 
-// Hangs returns the abandoned trees of an actor system, the oldest first. A member raises the alarm actor-hung for them.
-func Hangs(system *actor.ActorSystem) (hangs []Hang) {
+// hungTrees is hangs.Trees.
+func hungTrees(system *actor.ActorSystem) (all []hangs.Hang) {
 	for g, hang := range abandonedTrees.Range {
 		if g.(*mailGuard).tree.system == system {
-			hangs = append(hangs, hang.(Hang))
+			all = append(all, hang.(hangs.Hang))
 		}
 	}
-	slices.SortFunc(hangs, func(a, b Hang) int { return cmp.Or(a.Since.Compare(b.Since), strings.Compare(a.Instance, b.Instance)) })
-	return hangs
+	slices.SortFunc(all, func(a, b hangs.Hang) int {
+		return cmp.Or(a.Since.Compare(b.Since), strings.Compare(a.Instance, b.Instance))
+	})
+	return all
 }
 
 // abandon gives a tree up, and returns an error that says what is left of it.
 func (g *mailGuard) abandon(how string) error {
 	if known, is := abandonedTrees.Load(g); is { // a stop that is retried
-		return fmt.Errorf("app: %s", known.(Hang).Why)
+		return fmt.Errorf("app: %s", known.(hangs.Hang).Why)
 	}
 	g.tree.halt()
 	g.tree.abandoned.Store(true)
@@ -59,7 +53,7 @@ func (g *mailGuard) abandon(how string) error {
 		why += ", in " + where
 	}
 	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", why), slog.String("stack", stack))
-	abandonedTrees.Store(g, Hang{Instance: g.role().Instance(), Since: time.Now(), Why: why, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()})
+	abandonedTrees.Store(g, hangs.Hang{Instance: g.role().Instance(), Since: time.Now(), Why: why, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()})
 	go func() {
 		<-g.ended()
 		g.releaseName()
@@ -116,7 +110,7 @@ func succeedAbandoned(role *Context) error {
 			continue
 		}
 		if former.Role() == Active && role.Role() == Active && former.Epoch() == role.Epoch() {
-			return fmt.Errorf("app: %s, and may still act under epoch %d: %w", hang.(Hang).Why, role.Epoch(), ErrCannotStart)
+			return fmt.Errorf("app: %s, and may still act under epoch %d: %w", hang.(hangs.Hang).Why, role.Epoch(), ErrCannotStart)
 		}
 		g.releaseName()
 		for _, a := range g.tree.living() {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -67,7 +67,7 @@ func (g *mailGuard) enter(role *Context, s Start) {
 
 // frontOf returns the PID by which callers know an activation.
 func frontOf(role *Context) *actor.PID {
-	return actor.NewPID(role.System().Address(), active.ID(role.Instance(), role.Epoch()))
+	return actor.NewPID(role.System().Address(), doors.ID(role.Instance(), role.Epoch()))
 }
 
 func (g *mailGuard) role() *Context { return g.entry.Load().role }

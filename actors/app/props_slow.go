@@ -6,28 +6,33 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// SlowActors returns the routers that have been ending for 10 s. One that is in no tree of Props has no Instance. A member raises the alarm
-// actor-slow for them; programs have no use for it.
-func SlowActors(system *actor.ActorSystem) (slow []Hang) {
+func init() {
+	hangs.Trees = hungTrees
+	hangs.SlowActors = slowActors
+	hangs.DownActors = downActors
+}
+
+// slowActors is hangs.SlowActors.
+func slowActors(system *actor.ActorSystem) (slow []hangs.Hang) {
 	for _, router := range process.SlowRouters(system) {
 		why := "router " + router.PID.GetId() + " is slow to stop"
 		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
 			why += " after a worker's failure"
 		}
 		if instance, isStopping := treeBehind(router.PID); !isStopping { // the stop of a tree has alarms of its own
-			slow = append(slow, Hang{Instance: instance, Since: router.Since, Why: why})
+			slow = append(slow, hangs.Hang{Instance: instance, Since: router.Since, Why: why})
 		}
 	}
 	return slow
 }
 
-// DownActors returns the persistent actors that are down for lack of their names, and dismisses those whose tree of Props has stopped. One
-// that is in no such tree has no Instance. A member raises the alarm actor-down for them; programs have no use for it.
-func DownActors(system *actor.ActorSystem) (down []Hang) {
+// downActors is hangs.DownActors.
+func downActors(system *actor.ActorSystem) (down []hangs.Hang) {
 	for _, lapse := range supervisor.Lapses(system) {
 		why := "although its predecessor has ended"
 		if lapse.IsHeld {
@@ -36,7 +41,7 @@ func DownActors(system *actor.ActorSystem) (down []Hang) {
 		if instance, isStopping := treeBehind(lapse.Waiter); isStopping {
 			lapse.Dismiss(system)
 		} else {
-			down = append(down, Hang{Instance: instance, Since: lapse.Since, Why: "actor " + lapse.Name + " is down " + why})
+			down = append(down, hangs.Hang{Instance: instance, Since: lapse.Since, Why: "actor " + lapse.Name + " is down " + why})
 		}
 	}
 	return down

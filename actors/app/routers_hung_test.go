@@ -15,7 +15,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -341,14 +341,14 @@ func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
 			actorstest.Sleep(time.Second)
 			c.end(system.Root, routerIn(system))
 			actorstest.Sleep(9 * time.Second)
-			early := app.SlowActors(system)
+			early := hangs.SlowActors(system)
 			actorstest.Sleep(2 * time.Second)
-			slow := app.SlowActors(system)
+			slow := hangs.SlowActors(system)
 			if len(early) != 0 || len(slow) != 1 || slow[0].Instance != "news/reader" || slow[0].Why != "router top/child is slow to stop"+c.why {
 				t.Errorf("%s: after 9 s there are %v, and after 11 s %v", name, early, slow)
 			}
 			c.after(system, stop)
-			if actorstest.Sleep(time.Second); len(app.SlowActors(system)) != 0 {
+			if actorstest.Sleep(time.Second); len(hangs.SlowActors(system)) != 0 {
 				t.Errorf("%s: it is still listed", name)
 			}
 			actorstest.Sleep(longJob)
@@ -367,8 +367,8 @@ func TestAGroupRouterIsNotListedAfterABroadcastPill(t *testing.T) {
 		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinGroup(system.Root.Spawn(actor.PropsFromFunc(w.Receive))))
 		defer stop()
 		broadcastPill(system.Root, routerIn(system))
-		if actorstest.Sleep(time.Minute); len(app.SlowActors(system)) != 0 {
-			t.Errorf("there are %v", app.SlowActors(system))
+		if actorstest.Sleep(time.Minute); len(hangs.SlowActors(system)) != 0 {
+			t.Errorf("there are %v", hangs.SlowActors(system))
 		}
 	})
 }
@@ -381,8 +381,8 @@ func TestARouterThatWasAbandonedInTimeIsNotListed(t *testing.T) {
 		system.Root.Send(routerIn(system), longJob)
 		actorstest.Sleep(time.Second)
 		_ = supervisor.TerminateChild(t.Context(), system, system.NewLocalPID("top"), "child") // the call may end before the child
-		if actorstest.Sleep(time.Minute); len(app.SlowActors(system)) != 0 {
-			t.Errorf("there are %v", app.SlowActors(system))
+		if actorstest.Sleep(time.Minute); len(hangs.SlowActors(system)) != 0 {
+			t.Errorf("there are %v", hangs.SlowActors(system))
 		}
 		actorstest.Sleep(longJob)
 	})

@@ -19,7 +19,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/router"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
@@ -440,11 +440,11 @@ func TestATreeThatHangsInAPoolsProducerEndsWhenThatReturns(t *testing.T) {
 			actorstest.Sleep(time.Second)
 			stop()
 			actorstest.Sleep(time.Minute)
-			during := len(app.Hangs(system))
+			during := len(hangs.Trees(system))
 			stop, _ = startTreeUnder(2, system, "g/a", "top", top)
 			defer stop()
 			actorstest.Sleep(10 * time.Minute)
-			if after := app.Hangs(system); during != 1 || len(after) != 0 {
+			if after := hangs.Trees(system); during != 1 || len(after) != 0 {
 				t.Errorf("%s: %d trees hang with the producer, and after it %v", name, during, after)
 			}
 		})

@@ -9,9 +9,10 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
@@ -188,7 +189,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.role.departure.IsStarting.Store(true)
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
-			h.role.shut = active.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
+			h.role.shut = doors.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
 		}
 		if fx.Start.Kind == app.Restart && h.cfg.Restarted != nil {
 			h.cfg.Restarted(h.cfg.Instance)
@@ -209,7 +210,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.role.leave()
 		ctx.Stop(h.inst)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
-			found := app.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
+			found := hangs.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
 			time.AfterFunc(hangGrace, func() { h.noteHang(killed, found) })
 		}
 		h.inst, h.role = nil, heldRole{} // what the Context held is free

@@ -11,48 +11,48 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/stacks"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 )
 
 // hangGrace keeps a callback that is only just late from raising an alarm.
 const hangGrace = time.Second
 
 type hang struct {
-	app.Hang
+	hangs.Hang
 	system *actor.ActorSystem
 }
 
 // hung has the hang of each *instance that was abandoned, until it ends.
 var hung sync.Map
 
-// Hangs returns the abandoned applications of an actor system that have not ended since, the oldest first. It includes app.Hangs.
-func Hangs(system *actor.ActorSystem) []app.Hang { return listed(&hung, system, app.Hangs(system)) }
+// Hangs returns the abandoned applications of an actor system that have not ended since, the oldest first. It includes hangs.Trees.
+func Hangs(system *actor.ActorSystem) []hangs.Hang { return listed(&hung, system, hangs.Trees(system)) }
 
 // slow has the hang of each *instance whose stopwatch has rung, until the callback returns or is abandoned.
 var slow sync.Map
 
 // Slow returns the applications of an actor system that have been in their stop, or in one unchecked message, for 12 s, and are still
-// waited for. It includes app.SlowActors. The oldest comes first.
-func Slow(system *actor.ActorSystem) []app.Hang {
-	return listed(&slow, system, app.SlowActors(system))
+// waited for. It includes hangs.SlowActors. The oldest comes first.
+func Slow(system *actor.ActorSystem) []hangs.Hang {
+	return listed(&slow, system, hangs.SlowActors(system))
 }
 
-// listed adds an actor system's part of hung or slow to hangs, and sorts them.
-func listed(all *sync.Map, system *actor.ActorSystem, hangs []app.Hang) []app.Hang {
+// listed adds an actor system's part of hung or slow to found, and sorts them.
+func listed(all *sync.Map, system *actor.ActorSystem, found []hangs.Hang) []hangs.Hang {
 	for _, value := range all.Range {
 		if h := value.(hang); h.system == system {
-			hangs = append(hangs, h.Hang)
+			found = append(found, h.Hang)
 		}
 	}
-	slices.SortFunc(hangs, func(a, b app.Hang) int {
+	slices.SortFunc(found, func(a, b hangs.Hang) int {
 		return cmp.Or(a.Since.Compare(b.Since), strings.Compare(a.Instance, b.Instance))
 	})
-	return hangs
+	return found
 }
 
 // noteHang records where an abandoned instance blocks. It runs outside of the controller's turn.
-func (h *shell) noteHang(i *instance, found app.Hang) {
+func (h *shell) noteHang(i *instance, found hangs.Hang) {
 	if i == nil || i.ended.Load() {
 		return
 	}

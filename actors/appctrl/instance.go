@@ -10,9 +10,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -109,8 +109,8 @@ func (i *instance) Receive(c actor.Context) {
 		hung.Delete(i)
 		c.Send(i.control, exited{Gen: i.born, Reason: "its actor ended"})
 	case *actor.Started, *actor.Restarting, *actor.Terminated:
-	case *active.Message:
-		if _, isRelay := i.app.(app.Relay); !isRelay { // the actors behind a relay give way themselves
+	case *doors.Message:
+		if _, isRelay := i.app.(Relay); !isRelay { // the actors behind a relay give way themselves
 			gate := process.GateOf(c.ActorSystem())
 			gate.Wait()
 			defer gate.Begin().End()
@@ -214,11 +214,11 @@ func (i *instance) stop() (handover []byte, err error) {
 }
 
 // deliver has the application handle msg, which came through a door or, if that is nil, directly.
-func (i *instance) deliver(c actor.Context, msg any, through *active.Message) {
+func (i *instance) deliver(c actor.Context, msg any, through *doors.Message) {
 	if !i.serves {
 		return
 	}
-	relay, isRelay := i.app.(app.Relay)
+	relay, isRelay := i.app.(Relay)
 	if call, is := msg.(*process.Request); is && !isRelay {
 		call = call.Delegate(c.Self(), c.Self())
 		if !call.Take() {
@@ -268,4 +268,11 @@ func (i *instance) guard(callback string, call func() error) (err error) {
 		}
 	}()
 	return call()
+}
+
+// A Relay is an application that passes its messages on to another actor, as one of app.Props does.
+type Relay interface {
+	app.App
+	// Relay is called instead of Receive, and gets the message with its sender and its header.
+	Relay(ctx *app.Context, envelope *actor.MessageEnvelope)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -49,7 +50,7 @@ func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
 		var w workers
 		onTree(t, supervised(c.parent(fragileBooks(&w))), func(t *testing.T, s *stage) {
 			wantAlarm := func(when string, want bool) {
-				down := app.DownActors(s.system)
+				down := hangs.DownActors(s.system)
 				if stands := len(down) == 1 && down[0].Instance == "pair/switch" && strings.Contains(down[0].Why, id+"/0 is down"); stands != want || len(down) > 1 {
 					t.Errorf("%s, %s: %v", name, when, down)
 				}
@@ -79,7 +80,7 @@ func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
 		time.Sleep(time.Second)
-		if down := app.DownActors(s.system); len(down) > 0 {
+		if down := hangs.DownActors(s.system); len(down) > 0 {
 			t.Errorf("the alarms are %v", down)
 		}
 	})
@@ -142,12 +143,12 @@ func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
 				s.tell(s.active(2))
 				s.restartBusyBook(cmp.Or(c.books, "tree/0"), 40*time.Second)
 				time.Sleep(2 * time.Minute)
-				if down := app.DownActors(s.system); (len(down) == 0) != c.isLoud {
+				if down := hangs.DownActors(s.system); (len(down) == 0) != c.isLoud {
 					t.Errorf("%s: the alarms are %v", name, down)
 				}
 				s.tell(appctrl.Goal{Want: next, Epoch: 3})
 				time.Sleep(2 * time.Second)
-				if down, left := app.DownActors(s.system), supervisor.Lapses(s.system); len(down)+len(left) > 0 {
+				if down, left := hangs.DownActors(s.system), supervisor.Lapses(s.system); len(down)+len(left) > 0 {
 					t.Errorf("%s, %v: the alarms are %v, and the lapses %v", name, next, down, left)
 				}
 			})

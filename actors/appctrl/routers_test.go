@@ -17,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -307,7 +308,7 @@ func TestAParentThatHangsLosesItsRouterToTheNextTree(t *testing.T) {
 				ask()
 				time.Sleep(10 * time.Minute) // the parent wakes up, and ends
 				ask()
-				s.see(fmt.Sprint(app.Hangs(s.system)))
+				s.see(fmt.Sprint(hangs.Trees(s.system)))
 				s.saw(t, "2 <nil>", "3 <nil>", "3 <nil>", "[]")
 			})
 		})

@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/internal/stacks"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 )
 
 // A stopwatch lists an instance in Slow while one message or its stop takes long.
@@ -64,5 +65,5 @@ func (w *stopwatch) ring() {
 	}
 	w.role.Logger().Warn("the application is slow, and is waited for", slog.String("reason", why), slog.String("stack", stack))
 	w.timer.Stop() // the next callback may have set it again, and stop has to see that it has rung
-	slow.Store(w.instance, hang{Hang: app.Hang{Instance: w.role.Instance(), Since: time.Now(), Why: why}, system: w.role.System()})
+	slow.Store(w.instance, hang{Hang: hangs.Hang{Instance: w.role.Instance(), Since: time.Now(), Why: why}, system: w.role.System()})
 }

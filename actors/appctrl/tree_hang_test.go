@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
@@ -98,7 +99,7 @@ func abandonAndSucceed(t *testing.T, tree *actor.Props, hang deed) {
 		})
 		time.Sleep(18 * time.Second)
 		s.hasReported(t, "failed active e2") // and not restarted under the epoch that the hung actor has
-		if got := fmt.Sprint(app.Hangs(s.system)); !strings.Contains(got, "hangs, in appctrl_test.blockForLong at tree_hang_test.go:") {
+		if got := fmt.Sprint(hangs.Trees(s.system)); !strings.Contains(got, "hangs, in appctrl_test.blockForLong at tree_hang_test.go:") {
 			t.Errorf("the hangs: %s", got)
 		}
 		s.tell(s.active(3))
@@ -106,7 +107,7 @@ func abandonAndSucceed(t *testing.T, tree *actor.Props, hang deed) {
 		time.Sleep(10 * time.Minute) // the actor wakes up, and ends
 		s.do(3, func(ctx actor.Context) {
 			_, hasName := s.system.ProcessRegistry.GetLocal(ctx.Self().GetId())
-			s.see(fmt.Sprint(hasName, app.Hangs(s.system)))
+			s.see(fmt.Sprint(hasName, hangs.Trees(s.system)))
 		})
 		s.saw(t, "true []")
 	})

@@ -16,9 +16,13 @@ const MaxHotKeys = busiest.Size
 // An Activity is what the entities of one group are doing. Rates cover the last five to ten seconds, and count calls, casts and durable
 // messages, also those that a full queue has refused.
 type Activity struct {
-	Group                                  string
-	Rate                                   float64 // messages per second
-	Live, Queued, Overdue, Failing, Parked int     // as in GroupStats
+	Group   string
+	Rate    float64 // messages per second
+	Live    int     // actors
+	Queued  int     // messages that wait for an actor
+	Overdue int     // durable messages that have no delay or are over a second late
+	Failing int     // durable messages that have failed five times or more
+	Parked  int     // durable messages that are not tried any more
 
 	Busiest []HotKey // the highest rate first
 	Longest []HotKey // the longest queue first
@@ -34,10 +38,11 @@ type HotKey struct {
 	Waited time.Duration // for how long the first of them has waited
 }
 
-// Activities returns the activity of each group of Stats in an actor system. Its time does not grow with the idle keys.
+// Activities returns the activity of each group that runs in an actor system, or is in trouble there, sorted by name.
+// Its time does not grow with the idle keys.
 func Activities(system *actor.ActorSystem) []Activity {
 	var all []Activity
-	for _, g := range Stats(system) {
+	for _, g := range statsOf(system) {
 		a := Activity{Group: g.Group, Live: g.Live, Queued: g.Queued, Overdue: g.Overdue, Failing: g.Failing, Parked: g.Parked}
 		var local *localGroup
 		withMember(system, func(m *member) { local = m.groups[g.Group] })

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -16,8 +17,8 @@ const batchWithin = 10 * time.Millisecond
 // A finishedTurn waits for its write.
 type finishedTurn struct {
 	job    *job
-	change Change        // as if the turn were committed by itself
-	at     time.Duration // when it was finished; zero if nobody measures
+	change storage.Change // as if the turn were committed by itself
+	at     time.Duration  // when it was finished; zero if nobody measures
 }
 
 func (t finishedTurn) load() turn.Load {
@@ -146,7 +147,7 @@ func (b *batch) commit(turns []finishedTurn) *refusal {
 }
 
 // merged returns the change that has the effect of several turns.
-func merged(turns []finishedTurn) Change {
+func merged(turns []finishedTurn) storage.Change {
 	all := turns[len(turns)-1].change
 	if len(turns) == 1 {
 		return all

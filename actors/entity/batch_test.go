@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -31,7 +32,7 @@ func newBatchStore() *batchStore {
 	return &batchStore{Memory: storetest.NewMemory(), takes: 100 * time.Millisecond, refusal: entity.ErrTooLarge}
 }
 
-func (p *batchStore) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+func (p *batchStore) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (uint64, error) {
 	if c.Key != "a" {
 		return p.Memory.Commit(ctx, owner, c)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -38,7 +39,7 @@ type Entity struct {
 	needsOwnName atomic.Bool // see isToBeRenamed
 
 	// These belong to the goroutine of the slot.
-	stored     Record
+	stored     storage.Record
 	verifiedAt time.Duration // when the store was last known to have that
 
 	loadedVersion uint64 // the version of the record at the start of the actor
@@ -115,7 +116,7 @@ func (e *Entity) tag() delivery.Tag {
 		return j.tag
 	}
 	if due := earliestTimeout(e.stored.Machine); !due.IsZero() && e.slot.unit.isNear(due) {
-		return delivery.TagOfMessage(Message{To: e.Address(), Name: delivery.WakeName, Due: due})
+		return delivery.TagOfMessage(storage.Message{To: e.Address(), Name: delivery.WakeName, Due: due})
 	}
 	return ""
 }
@@ -210,10 +211,10 @@ func (e *Entity) whyEnded() error {
 }
 
 // record returns what is to be stored of the actor now.
-func (e *Entity) record() (Record, error) {
+func (e *Entity) record() (storage.Record, error) {
 	switch err := e.failure(); {
 	case err == nil && e.deletes:
-		return Record{}, nil
+		return storage.Record{}, nil
 	case err != nil || e.state == nil:
 		return e.stored, err
 	}
@@ -224,7 +225,7 @@ func (e *Entity) record() (Record, error) {
 	return r, nil
 }
 
-func (e *Entity) encode() (r Record, err error) {
+func (e *Entity) encode() (r storage.Record, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("panic: %v", v)
@@ -244,7 +245,7 @@ func (e *Entity) encode() (r Record, err error) {
 	return r, err
 }
 
-func (e *Entity) differs(r Record) bool {
+func (e *Entity) differs(r storage.Record) bool {
 	return !bytes.Equal(r.State, e.stored.State) || !bytes.Equal(r.Machine, e.stored.Machine)
 }
 

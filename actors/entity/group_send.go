@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -245,7 +246,7 @@ func replyIn(encoded process.Encoded, err error) (wire.LeanReply[[]byte], error)
 
 // A route measures a call or a cast on the member of its sender. The zero value measures nothing.
 type route struct {
-	observer *Observer
+	observer *entityhost.Observer
 	began    time.Time
 	span     trace.Span // nil unless the sender's trace is sampled
 }
@@ -268,7 +269,7 @@ func (g *Group) beginRoute(ctx context.Context, key string, isCast bool) (contex
 }
 
 // observer returns that of the member from which the group is used; nil if there is none.
-func (g *Group) observer(key string) *Observer {
+func (g *Group) observer(key string) *entityhost.Observer {
 	all := observers.Load()
 	if all == nil {
 		return nil
@@ -298,12 +299,12 @@ func (r route) end(s *sending, answer wire.LeanReply[[]byte], err error) {
 	}
 	took = max(took, 0)
 	if r.observer.Staged != nil {
-		r.observer.Staged(s.name, StageRouting, took)
+		r.observer.Staged(s.name, entityhost.StageRouting, took)
 	}
 	if r.span == nil {
 		return
 	}
-	childSpan(r.observer.Tracer, r.span, StageRouting, r.began, took)
+	childSpan(r.observer.Tracer, r.span, entityhost.StageRouting, r.began, took)
 	if err == nil && len(answer.Error) > 0 {
 		err = process.UnmarshalError(answer.Error)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/genstatem"
 	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
@@ -240,7 +241,7 @@ func earliestTimeout(record []byte) time.Time {
 }
 
 // planWake keeps the durable message of a machine due with its earliest timeout. The job, if not nil, has that message as it is stored.
-func (e *Entity) planWake(next Record, write bool, j *job) {
+func (e *Entity) planWake(next storage.Record, write bool, j *job) {
 	if j == nil && (!write || e.machine == nil) {
 		return
 	}
@@ -253,7 +254,7 @@ func (e *Entity) planWake(next Record, write bool, j *job) {
 	if e.machine != nil {
 		due = earliestTimeout(next.Machine)
 	}
-	m := Message{From: e.Address(), To: e.Address(), Name: delivery.WakeName, Due: due}
+	m := storage.Message{From: e.Address(), To: e.Address(), Name: delivery.WakeName, Due: due}
 	switch {
 	case due.Equal(was):
 	case due.IsZero():

@@ -9,13 +9,14 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A member has what the entities of one actor system share. It exists while it has a localGroup, a stuck actor or an observer.
 type member struct {
 	system   *actor.ActorSystem
-	observer atomic.Pointer[Observer]
+	observer atomic.Pointer[entityhost.Observer]
 	runnable runQueue
 	solo     delivery.SoloTurn
 
@@ -89,8 +90,8 @@ func (m *member) countStuck(at Address) (n int) {
 	return n
 }
 
-// Observe sets the observer of the entities in an actor system, until stop. A system has one at a time.
-func Observe(system *actor.ActorSystem, o Observer) (stop func()) {
+// observe is entityhost.Observe.
+func observe(system *actor.ActorSystem, o entityhost.Observer) (stop func()) {
 	withMember(system, func(m *member) {
 		m.observer.Store(&o)
 		listObservers()
@@ -105,7 +106,7 @@ func Observe(system *actor.ActorSystem, o Observer) (stop func()) {
 
 // listObservers is called with members.mu held.
 func listObservers() {
-	all := map[*actor.ActorSystem]*Observer{}
+	all := map[*actor.ActorSystem]*entityhost.Observer{}
 	for system, m := range members.all {
 		if o := m.observer.Load(); o != nil {
 			all[system] = o

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -40,7 +41,7 @@ func TestAFullDictionaryTakesItsCures(t *testing.T) {
 // A distantStore takes its time for each read of an inbox.
 type distantStore struct{ *storetest.Memory }
 
-func (d distantStore) Inbox(ctx context.Context, q entity.InboxQuery) ([]entity.Message, error) {
+func (d distantStore) Inbox(ctx context.Context, q storage.InboxQuery) ([]storage.Message, error) {
 	time.Sleep(50 * time.Millisecond)
 	return d.Memory.Inbox(ctx, q)
 }

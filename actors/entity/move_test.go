@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
@@ -26,14 +27,14 @@ type tampered struct {
 
 func newTampered() *tampered { return &tampered{Memory: storetest.NewMemory()} }
 
-func (s *tampered) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
+func (s *tampered) Export(ctx context.Context, groups []string, yield func(storage.Item) error) error {
 	if f := s.onExport.Load(); f != nil {
 		(*f)()
 	}
 	return s.Memory.Export(ctx, groups, yield)
 }
 
-func (s *tampered) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+func (s *tampered) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	if f := s.onImport.Load(); f != nil {
 		(*f)()
 	}
@@ -45,7 +46,7 @@ func (s *tampered) Import(ctx context.Context, owner entity.Owner, items []entit
 }
 
 func (s *tampered) keys(t *testing.T) string {
-	keys, err := s.Keys(t.Context(), entity.KeyQuery{Group: "notes", Limit: 100})
+	keys, err := s.Keys(t.Context(), storage.KeyQuery{Group: "notes", Limit: 100})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,9 +139,9 @@ func TestAMoveThatCannotWorkLeavesTheGroupWhereItIs(t *testing.T) {
 
 func TestAMoveErasesWhatTheTargetHasOnlyIfItIsAsked(t *testing.T) {
 	perform(t, entity.Config{}, nil, func(t *testing.T, s stage) {
-		db, owner := newTampered(), entity.Owner{Group: "notes", Unit: "former", Epoch: 1}
+		db, owner := newTampered(), storage.Owner{Group: "notes", Unit: "former", Epoch: 1}
 		_, opened := db.Open(t.Context(), owner)
-		_, err := db.Commit(t.Context(), owner, entity.Change{Key: "old", Write: true, Record: entity.Record{State: []byte(`"o"`)}})
+		_, err := db.Commit(t.Context(), owner, storage.Change{Key: "old", Write: true, Record: storage.Record{State: []byte(`"o"`)}})
 		if err := errors.Join(opened, err); err != nil {
 			t.Fatal(err)
 		}

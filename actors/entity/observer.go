@@ -9,41 +9,19 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
+
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 )
-
-// A Stage is a part of the time that a message takes.
-type Stage string
-
-// The stages, in their order.
-const (
-	StageRouting Stage = "routing" // to the unit and back, with the wait for a unit that moves; measured on the sender's member
-	StageQueue   Stage = "queue"   // behind earlier messages to the key
-	StageStart   Stage = "start"   // loading the state and running Init, if the message has started its actor
-	StageHandler Stage = "handler" // in the actor, until its answer
-	StageStore   Stage = "store"   // looking for a remembered reply, and writing the turn
-)
-
-// An Observer is told what the entities of a member do. Its functions may be nil. They are called concurrently, and must not block.
-type Observer struct {
-	Activated func(group string)                     // an actor was started
-	Answered  func(group string, took time.Duration) // a call was answered or refused, so long after its unit had queued it
-	// Staged gets each stage that a call, a cast or an attempt at a durable message has gone through.
-	Staged func(group string, stage Stage, took time.Duration)
-	// Tracer makes spans of the messages whose sender has a sampled span, and of their stages. It may be nil.
-	Tracer trace.Tracer
-	// Ended gets the outcome of each call, cast and attempt at a durable message.
-	Ended func(group string, how Outcome)
-}
 
 // observers lets a sender find the observer of its system without a lock. It is nil while no system has one.
-var observers atomic.Pointer[map[*actor.ActorSystem]*Observer]
+var observers atomic.Pointer[map[*actor.ActorSystem]*entityhost.Observer]
 
 func entityAttributes(group, key string) trace.SpanStartEventOption {
 	return trace.WithAttributes(attribute.String("gendac.group", group), attribute.String("gendac.key", strings.ToValidUTF8(key, "\uFFFD")))
 }
 
 // childSpan records a stage that is over.
-func childSpan(tracer trace.Tracer, parent trace.Span, stage Stage, from time.Time, took time.Duration) {
+func childSpan(tracer trace.Tracer, parent trace.Span, stage entityhost.Stage, from time.Time, took time.Duration) {
 	_, span := tracer.Start(trace.ContextWithSpan(context.Background(), parent), string(stage), trace.WithTimestamp(from))
 	span.End(trace.WithTimestamp(from.Add(took)))
 }

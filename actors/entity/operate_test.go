@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -237,9 +239,9 @@ func (s *site) leave(store entity.Store) {
 	if store == nil {
 		records["state/k"], records["inbox/1/k/u1"], records["request/1/k/1"] = "1", "", ""
 	} else {
-		owner, k := entity.Owner{Group: "old", Unit: "old", Epoch: 7}, entity.Address{Group: "old", Key: "k"}
+		owner, k := storage.Owner{Group: "old", Unit: "old", Epoch: 7}, entity.Address{Group: "old", Key: "k"}
 		_, err1 := store.Open(ctx, owner)
-		change := entity.Change{Key: "k", Write: true, Record: entity.Record{State: []byte("1")}, Put: []entity.Message{{From: k, To: k, Body: []byte("1")}}}
+		change := storage.Change{Key: "k", Write: true, Record: storage.Record{State: []byte("1")}, Put: []storage.Message{{From: k, To: k, Body: []byte("1")}}}
 		_, err2 := store.Commit(ctx, owner, change)
 		if err := errors.Join(err1, err2); err != nil {
 			s.t.Fatal(err)
@@ -264,18 +266,18 @@ func TestOnlyARemovedGroupIsPurged(t *testing.T) {
 				group   string
 				isAlive bool
 			}{{"notes", false}, {"old", true}, {"", false}, {"notes/state", false}} {
-				if _, err := entity.Purge(ctx, dict, find, func(string, uint64) bool { return c.isAlive }, c.group); !errors.Is(err, entity.ErrPurgeRefused) {
+				if _, err := entityhost.Purge(ctx, dict, find, func(string, uint64) bool { return c.isAlive }, c.group); !errors.Is(err, entityhost.ErrPurgeRefused) {
 					t.Errorf("%+v: %v", c, err)
 				}
 			}
 			_, err := entity.StartMove(ctx, dict, entity.Move{Groups: []string{"old"}, ToStore: store == nil})
-			if _, refused := entity.Purge(ctx, dict, find, func(string, uint64) bool { return false }, "old"); err != nil || !errors.Is(refused, entity.ErrPurgeRefused) {
+			if _, refused := entityhost.Purge(ctx, dict, find, func(string, uint64) bool { return false }, "old"); err != nil || !errors.Is(refused, entityhost.ErrPurgeRefused) {
 				t.Errorf("during a move: %v, %v", err, refused)
 			}
 			if _, err := dict.Erase(ctx, "entity//move"); err != nil {
 				t.Fatal(err)
 			}
-			if isDone, err := entity.Purge(ctx, dict, find, func(string, uint64) bool { return false }, "old"); !isDone || err != nil {
+			if isDone, err := entityhost.Purge(ctx, dict, find, func(string, uint64) bool { return false }, "old"); !isDone || err != nil {
 				t.Error(isDone, err)
 			}
 			if left := dict.View().FetchKeys("entity/old/"); len(left) > 0 {
@@ -284,7 +286,7 @@ func TestOnlyARemovedGroupIsPurged(t *testing.T) {
 			if store != nil {
 				k := entity.Address{Group: "old", Key: "k"}
 				record, _ := store.Load(ctx, k)
-				inbox, _ := store.Inbox(ctx, entity.InboxQuery{To: k, Until: time.Now(), Limit: 1})
+				inbox, _ := store.Inbox(ctx, storage.InboxQuery{To: k, Until: time.Now(), Limit: 1})
 				if record.Version != 0 || len(inbox) > 0 {
 					t.Errorf("%v and %v are left", record, inbox)
 				}
@@ -306,7 +308,7 @@ func TestAPurgeSparesAGroupThatHasStartedAgain(t *testing.T) {
 				_, err := dict.Txn(ctx, gdict.If(), gdict.Then(gdict.Store(declared.Key, declared.Value)))
 				return err != nil
 			}
-			isDone, _ := entity.Purge(ctx, dict, find, starts, "old")
+			isDone, _ := entityhost.Purge(ctx, dict, find, starts, "old")
 			if r, err := entity.RemainsOf(ctx, dict, find, "old"); isDone || err != nil || r.Keys != 1 {
 				t.Errorf("done: %v; %+v, %v", isDone, r, err)
 			}

@@ -10,24 +10,14 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// An Outcome is how a call, a cast or an attempt at a durable message has ended. One that goes on to another unit has none yet.
-type Outcome string
-
-// The outcomes. The last two are failures.
-const (
-	Answered  Outcome = "answered"
-	Rejected  Outcome = "rejected"  // its handler has returned an error, or the request was malformed
-	Retryable Outcome = "retryable" // ErrTryAgain, overload, or a nested call without an answer
-	Broken    Outcome = "broken"    // a panic, a timeout, a missing handler, or a state that was not loaded or stored
-)
-
-var outcomes = [...]Outcome{
-	outcome.Answered: Answered, outcome.Rejected: Rejected, outcome.Broken: Broken, outcome.Crashed: Broken,
-	outcome.Retryable: Retryable, outcome.Deferred: Retryable, outcome.Unanswered: Retryable,
+var outcomes = [...]entityhost.Outcome{
+	outcome.Answered: entityhost.Answered, outcome.Rejected: entityhost.Rejected, outcome.Broken: entityhost.Broken, outcome.Crashed: entityhost.Broken,
+	outcome.Retryable: entityhost.Retryable, outcome.Deferred: entityhost.Retryable, outcome.Unanswered: entityhost.Retryable,
 }
 
 var (
@@ -117,15 +107,15 @@ func judgeCalls(ctx context.Context, local *localGroup) {
 	}
 }
 
-func (g *GroupStats) addOutcomes(r outcome.Report) {
+func addOutcomes(g *entityhost.GroupStats, r outcome.Report) {
 	v := r.All
 	g.Outcomes = r
 	g.Recent, g.RecentFailed, g.RecentFailedKeys = v.Counts.Total(), v.Counts.Failed(), v.Keys
 	switch v.Code {
 	case outcome.Failing:
-		g.CallsFailing = Trouble{Key: v.Key, Since: v.Since, Why: v.String()}
+		g.CallsFailing = entityhost.Trouble{Key: v.Key, Since: v.Since, Why: v.String()}
 	case outcome.OneKey:
-		g.KeyFailing = Trouble{Key: v.Key, Since: v.Since, Why: v.String()}
+		g.KeyFailing = entityhost.Trouble{Key: v.Key, Since: v.Since, Why: v.String()}
 	case outcome.Well:
 	}
 }

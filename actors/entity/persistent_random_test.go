@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"pgregory.net/rapid"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	_ "github.com/gendac/gendac/bench/seeded"
 )
@@ -108,12 +108,12 @@ func (k *bookkeeper) play(t *testing.T, s *site, steps []keeperStep) (problems [
 		case "pause":
 			actorstest.Sleep(step.Last)
 		}
-		if k.hasLackedItsBookForLong() && len(app.DownActors(s.system)) == 0 {
+		if k.hasLackedItsBookForLong() && len(hangs.DownActors(s.system)) == 0 {
 			problems = append(problems, fmt.Sprintf("step %d: the book is down without an alarm", i))
 		}
 	}
 	actorstest.Sleep(3 * time.Minute)
-	if book, down := call(0), app.DownActors(s.system); own == "" || book != own || len(down) > 0 {
+	if book, down := call(0), hangs.DownActors(s.system); own == "" || book != own || len(down) > 0 {
 		problems = append(problems, fmt.Sprintf("in the end the book is %q, want %q, and the alarms are %v", book, own, down))
 	}
 	k.mu.Lock()

@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -116,7 +116,7 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		call(time.Minute)
 		actorstest.Sleep(10 * time.Second)
 		for i := range 90 {
-			if down := app.DownActors(s.system); (i == 30 || i == 80) && (len(down) == 1) != (i == 30) {
+			if down := hangs.DownActors(s.system); (i == 30 || i == 80) && (len(down) == 1) != (i == 30) {
 				t.Errorf("after %d s, the alarms are %v", i, down)
 			}
 			if err := s.Group.Cast(t.Context(), "a", wrapperspb.String("")); err != nil {
@@ -131,7 +131,7 @@ func TestAnEntityGetsItsPersistentChildBackAfterAHang(t *testing.T) {
 		actorstest.Sleep(10 * time.Second)
 		_ = s.Group.Cast(t.Context(), "a", wrapperspb.String(""))
 		actorstest.Sleep(5 * time.Minute)
-		if down := app.DownActors(s.system); len(down) != 1 || down[0].Why != "actor "+strings.Replace(own, "/book", "#2/book", 1)+" is down although its predecessor has ended" {
+		if down := hangs.DownActors(s.system); len(down) != 1 || down[0].Why != "actor "+strings.Replace(own, "/book", "#2/book", 1)+" is down although its predecessor has ended" {
 			t.Errorf("without a later message, the alarms are %v", down)
 		}
 	})
@@ -150,7 +150,7 @@ func TestAnAbandonedEntityThatLacksItsPersistentChildRaisesNoAlarm(t *testing.T)
 				}
 				actorstest.Sleep(2 * time.Minute)
 				_, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
-				if down := app.DownActors(s.system); err != nil || len(down) > 0 {
+				if down := hangs.DownActors(s.system); err != nil || len(down) > 0 {
 					t.Errorf("%v: the call returns %v, and the alarms are %v", calls, err, down)
 				}
 			}
@@ -186,7 +186,7 @@ func TestAPersistentActorThatIsDownInAnEntityRaisesAnAlarm(t *testing.T) {
 			}()
 			for i, want := range alarms {
 				actorstest.Sleep(75 * time.Second)
-				down := app.DownActors(s.system)
+				down := hangs.DownActors(s.system)
 				stands := len(down) == 1 && strings.Contains(down[0].Why, books.GetId()+"/book is down") && strings.Contains(down[0].Why, want)
 				if want == "" && len(down) > 0 || want != "" && !stands {
 					t.Errorf("idle for %v, look %d: %v; want %q", idle, i, down, want)
@@ -217,7 +217,7 @@ func TestTheAlarmOfAnEntityThatIsASupervisorEndsWithTheHang(t *testing.T) {
 		s.system.Root.Stop(s.system.NewLocalPID(books.GetId() + "/clerk"))
 		for _, want := range []int{1, 0} {
 			actorstest.Sleep(75 * time.Second)
-			if down := app.DownActors(s.system); len(down) != want {
+			if down := hangs.DownActors(s.system); len(down) != want {
 				t.Errorf("the alarms are %v, want %d", down, want)
 			}
 		}
@@ -257,12 +257,12 @@ func TestAPersistentEntityIsDownWithAnAlarmWhileItsPredecessorIsInStopped(t *tes
 				t.Errorf("beside Stopped: %q, %v", name, err)
 			}
 		}
-		if down := app.DownActors(s.system); len(down) != 1 || !strings.HasSuffix(down[0].Why, "still hangs") {
+		if down := hangs.DownActors(s.system); len(down) != 1 || !strings.HasSuffix(down[0].Why, "still hangs") {
 			t.Errorf("the alarms are %v", down)
 		}
 		actorstest.Sleep(2 * time.Minute)
-		if name, err := call(); err != nil || name != own || len(app.DownActors(s.system)) > 0 {
-			t.Errorf("afterwards: %q, %v, and the alarms are %v", name, err, app.DownActors(s.system))
+		if name, err := call(); err != nil || name != own || len(hangs.DownActors(s.system)) > 0 {
+			t.Errorf("afterwards: %q, %v, and the alarms are %v", name, err, hangs.DownActors(s.system))
 		}
 	})
 }
@@ -287,8 +287,8 @@ func TestAnEntityThatIsRefusedInItsLastMessageLeavesNoAlarm(t *testing.T) {
 		_, _ = entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(int64(time.Minute)))
 		actorstest.Sleep(10 * time.Second)
 		name, err := entity.Call[*wrapperspb.StringValue](t.Context(), s.Group, "a", wrapperspb.Int64(0))
-		if actorstest.Sleep(10 * time.Minute); err != nil || !strings.HasSuffix(name.GetValue(), "#2") || len(app.DownActors(s.system)) > 0 {
-			t.Errorf("%q has answered with %v, and the alarms are %v", name.GetValue(), err, app.DownActors(s.system))
+		if actorstest.Sleep(10 * time.Minute); err != nil || !strings.HasSuffix(name.GetValue(), "#2") || len(hangs.DownActors(s.system)) > 0 {
+			t.Errorf("%q has answered with %v, and the alarms are %v", name.GetValue(), err, hangs.DownActors(s.system))
 		}
 	})
 }

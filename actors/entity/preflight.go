@@ -14,16 +14,13 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/gdict"
 )
 
-// A Preflight returns why an application could not serve a group of a cluster: its types do not fit the stored ones, or its Store does
-// not open. A member is not ready before each of its preflights has passed once. Without mayOpen, it only compares the types.
-type Preflight func(ctx context.Context, dict *gdict.Dict, group string, mayOpen bool) error
-
-// PreflightOf returns that of a result of Kind.App. For any other constructor it returns nil, and does not call it.
-func PreflightOf(newApp func() app.App) Preflight {
+// preflightOf is entityhost.PreflightOf.
+func preflightOf(newApp func() app.App) entityhost.Preflight {
 	if reflect.ValueOf(newApp).Pointer() != reflect.ValueOf(new(application).newHost).Pointer() { // the values of one method share their code
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -132,9 +133,9 @@ func beside(all *sync.WaitGroup, f func()) {
 	actorstest.Sleep(0)
 }
 
-func (s *site) stats() entity.GroupStats {
-	for _, g := range entity.Stats(s.system) {
+func (s *site) stats() entityhost.GroupStats {
+	for _, g := range entityhost.Stats(s.system) {
 		return g
 	}
-	return entity.GroupStats{}
+	return entityhost.GroupStats{}
 }

@@ -13,9 +13,6 @@ import (
 	"github.com/gendac/gendac/gdict"
 )
 
-// ErrPurgeRefused says that a group cannot be purged now. The text says why.
-var ErrPurgeRefused = moving.ErrPurgeRefused
-
 // Remains are what is stored of a group, and would stay if it were removed from the specification.
 type Remains struct {
 	HasRun   bool   // the group has run entities, or got a durable message, and has not been purged since
@@ -52,10 +49,8 @@ func RemainsOf(ctx context.Context, dict *gdict.Dict, find func(unit string) (*a
 	return r, err
 }
 
-// Purge erases the state, the replies and the messages of a group that the specification does not have. It returns after a few seconds:
-// call it until it is done. Messages that the group has sent belong to their receivers, and stay. MayAct reports whether an activation of
-// a unit can still write, as active.Copies does.
-func Purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), mayAct func(unit string, epoch uint64) bool, group string) (isDone bool, err error) {
+// purge is entityhost.Purge.
+func purge(ctx context.Context, dict *gdict.Dict, find func(unit string) (*active.Target, error), mayAct func(unit string, epoch uint64) bool, group string) (isDone bool, err error) {
 	return moving.Purge(ctx, dict, runningGroups(find), mayAct, group)
 }
 

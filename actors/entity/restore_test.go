@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
 )
@@ -33,7 +35,7 @@ func (s *site) backUp() (restore func(isColdCopy bool)) {
 			}
 		}
 		if !isColdCopy {
-			entries = entity.Restored(entries, 1)
+			entries = entityhost.Restored(entries, 1)
 		}
 		for e := range entries {
 			s.must(dict.Store(s.t.Context(), e.Key, e.Value))
@@ -97,7 +99,7 @@ func TestASideFromBeforeAMoveIsRefused(t *testing.T) {
 			adopts(s)
 		},
 		"a move of release 0.5": func(s stage, b before) {
-			s.must(nil, b.db.Purge(s.t.Context(), entity.Owner{}, "/moves"))
+			s.must(nil, b.db.Purge(s.t.Context(), storage.Owner{}, "/moves"))
 			b.dictionary(false)
 			adopts(s)
 		},
@@ -154,7 +156,7 @@ func TestARestoredClusterOpensNoStoreBeforeItIsResumed(t *testing.T) {
 		s.backUp()(false)
 		s.moves(toDictionary, "failed", "gendac resume")
 		s.fails("a", "", "read", entity.ErrUnavailable, "gendac resume")
-		s.must(db.Commit(t.Context(), entity.Owner{Group: "notes", Unit: "notes", Epoch: 1}, entity.Change{Key: "the original's"}))
+		s.must(db.Commit(t.Context(), storage.Owner{Group: "notes", Unit: "notes", Epoch: 1}, storage.Change{Key: "the original's"}))
 		s.isPaused.Store(false)
 		actorstest.Sleep(5 * time.Second)
 		s.says("a", "", "read", "x")
@@ -164,7 +166,7 @@ func TestARestoredClusterOpensNoStoreBeforeItIsResumed(t *testing.T) {
 // A forgetful store has a new client in each process, which knows of no earlier Open.
 type forgetful struct{ *storetest.Memory }
 
-func (f forgetful) Open(ctx context.Context, owner entity.Owner) (string, error) {
+func (f forgetful) Open(ctx context.Context, owner storage.Owner) (string, error) {
 	_, _ = f.Memory.Open(ctx, owner) // takes ErrWentBack
 	return f.Memory.Open(ctx, owner)
 }

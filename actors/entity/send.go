@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -100,7 +101,7 @@ func (e *Entity) Cancel(to Address, name string) {
 		e.outbox.Fail(fmt.Errorf("entity: Cancel of %.40q to %.40q of %s: %w", name, to.Key, to.Group, err))
 		return
 	}
-	e.outbox.Remove(Message{From: e.Address(), To: to, Name: name})
+	e.outbox.Remove(storage.Message{From: e.Address(), To: to, Name: name})
 }
 
 func checkName(name string) error {
@@ -125,26 +126,26 @@ func (o sendOptions) check() error {
 	return checkName(o.name)
 }
 
-func (e *Entity) compose(to Address, msg any, o sendOptions) (Message, error) {
+func (e *Entity) compose(to Address, msg any, o sendOptions) (storage.Message, error) {
 	if err := errors.Join(e.slot.unit.checkReceiver(to), o.check()); err != nil {
-		return Message{}, err
+		return storage.Message{}, err
 	}
 	name, body, err := packFor(to.Group, nil, msg)
 	if err != nil {
-		return Message{}, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
+		return storage.Message{}, fmt.Errorf("%w: %w", process.ErrUnsupported, err)
 	}
 	if len(body) > maxMessage {
-		return Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
+		return storage.Message{}, fmt.Errorf("%w: the message has %d bytes, and may have %d", ErrTooLarge, len(body), maxMessage)
 	}
 	if err := e.slot.unit.local.types.checkSent(e.slot.unit, to.Group, msg); err != nil {
-		return Message{}, err
+		return storage.Message{}, err
 	}
 	now := o.clock.Now()
 	durable := &wire.Durable{Message: &wire.Value{Type: name, Body: body}, Every: int64(o.every), Id: delivery.NewSentID(), Sent: timing.Micros(now)}
 	if e.current != nil && !o.isRepeat { // a trace has to end
 		durable.Trace = metadata.WithoutHeader(e.current.cause())
 	}
-	m := Message{From: e.Address(), To: to, Name: o.name}
+	m := storage.Message{From: e.Address(), To: to, Name: o.name}
 	switch {
 	case !o.due.IsZero():
 		m.Due = timing.RoundUp(o.due)
@@ -183,7 +184,7 @@ func mayAwait(u *unit, group string) bool {
 }
 
 // announce tells the receivers of the messages that a change has stored, unless a scanner will find them in time.
-func (s *slot) announce(c Change) {
+func (s *slot) announce(c storage.Change) {
 	u, self := s.unit, s.address()
 	if u.app.rehearsal != nil {
 		u.app.showSent(c.Put)
@@ -206,7 +207,7 @@ func (s *slot) announce(c Change) {
 }
 
 // nudge tells another entity's unit of a message. If that is lost, the scanner of the unit's member finds the message.
-func (u *unit) nudge(m Message) {
+func (u *unit) nudge(m storage.Message) {
 	target, _ := u.local.groupOf(u, m.To.Group).route(dictstore.Hash(m.To.Key))
 	if target == nil {
 		return

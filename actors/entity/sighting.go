@@ -3,6 +3,8 @@ package entity
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 )
 
 // sightingLasts is for how long a trouble is reported that shows only when a key is used.
@@ -12,12 +14,12 @@ const sightingLasts = 10 * time.Minute
 type sighting struct{ latest atomic.Pointer[seenTrouble] }
 
 type seenTrouble struct {
-	Trouble
+	entityhost.Trouble
 	at time.Time
 }
 
 func (s *sighting) note(key, why string) (isNew bool) {
-	seen := &seenTrouble{Trouble{Key: key, Since: s.trouble().Since, Why: why}, time.Now()}
+	seen := &seenTrouble{entityhost.Trouble{Key: key, Since: s.trouble().Since, Why: why}, time.Now()}
 	isNew = seen.Since.IsZero()
 	if isNew {
 		seen.Since = seen.at
@@ -26,9 +28,9 @@ func (s *sighting) note(key, why string) (isNew bool) {
 	return isNew
 }
 
-func (s *sighting) trouble() Trouble {
+func (s *sighting) trouble() entityhost.Trouble {
 	if seen := s.latest.Load(); seen != nil && time.Since(seen.at) < sightingLasts {
 		return seen.Trouble
 	}
-	return Trouble{}
+	return entityhost.Trouble{}
 }

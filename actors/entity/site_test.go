@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process"
@@ -82,7 +83,7 @@ func (s *site) start() {
 		s.t.Fatal(err)
 	}
 	pid := s.system.Root.Spawn(actor.PropsFromProducer(func() actor.Actor { return instance{s, a, ctx} }))
-	shut := active.Open(s.system, "notes/note", s.last, ctx, pid)
+	shut := doors.Open(s.system, "notes/note", s.last, ctx, pid)
 	s.activate(s.last)
 	s.stop = func() error {
 		s.activate(0)
@@ -117,7 +118,7 @@ type instance struct {
 func (instance) AnswersCalls() {}
 
 func (i instance) Receive(c actor.Context) {
-	if through, is := c.Message().(*active.Message); is {
+	if through, is := c.Message().(*doors.Message); is {
 		msg, ok := through.Take()
 		_, isNudge := msg.(*wire.Nudge)
 		isLost := isNudge && i.site.losesNudges.Load()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // This file has what the goroutine of a slot does with a batch. While there is one, Entity.stored is the record of its last turn, with the
@@ -12,7 +13,7 @@ import (
 
 // addToBatch closes the job of a turn, and leaves its write and its reply to the batch. It returns false if the turn has to be committed
 // by itself, after endBatch.
-func (s *slot) addToBatch(record Record, a turn.Actor) bool {
+func (s *slot) addToBatch(record storage.Record, a turn.Actor) bool {
 	e := s.live
 	j, isBatchable := turn.Batchable(a, s.open)
 	if !isBatchable {

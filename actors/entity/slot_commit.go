@@ -8,13 +8,14 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
 )
 
 // changeOf returns the write of a turn, and the job whose durable message that erases, if there is one.
-func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *job) {
+func (s *slot) changeOf(record storage.Record, a turn.Actor) (change storage.Change, handled *job) {
 	e := s.live
-	change = Change{Key: s.key, Record: record, Write: a.Writes}
+	change = storage.Change{Key: s.key, Record: record, Write: a.Writes}
 	change.Record.Version = e.stored.Version
 	var wake *job
 	for _, j := range s.open {
@@ -23,7 +24,7 @@ func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *jo
 		}
 		switch j.Entry() {
 		case turn.Erasure:
-			handled, change.Done = j, []Handled{{Message: j.letter.Message, Again: j.letter.Again}}
+			handled, change.Done = j, []storage.Handled{{Message: j.letter.Message, Again: j.letter.Again}}
 		case turn.Reply:
 			change.Replies = s.appendReply(change.Replies, j, j.answer)
 		case turn.Marker:
@@ -36,12 +37,12 @@ func (s *slot) changeOf(record Record, a turn.Actor) (change Change, handled *jo
 	return change, handled
 }
 
-func isEmpty(c Change) bool {
+func isEmpty(c storage.Change) bool {
 	return !c.Write && len(c.Replies)+len(c.Done)+len(c.Cancel)+len(c.Put) == 0
 }
 
 // commit stores a turn in one transaction, if there is anything to store. It returns why the turn does not count.
-func (s *slot) commit(record Record, a turn.Actor) *refusal {
+func (s *slot) commit(record storage.Record, a turn.Actor) *refusal {
 	e := s.live
 	change, handled := s.changeOf(record, a)
 	if handled != nil {
@@ -77,12 +78,12 @@ func (s *slot) commit(record Record, a turn.Actor) *refusal {
 }
 
 // store is called while the slot's clock is stopped.
-func (s *slot) store(change Change) (version uint64, err error) {
+func (s *slot) store(change storage.Change) (version uint64, err error) {
 	return s.storeWith(s.storeContext(), change)
 }
 
 // storeWith is store for any goroutine.
-func (s *slot) storeWith(ctx context.Context, change Change) (version uint64, err error) {
+func (s *slot) storeWith(ctx context.Context, change storage.Change) (version uint64, err error) {
 	u := s.unit
 	u.mu.Lock() // the unit may have read the clock before it was stopped, and be about to abandon the slot
 	isAbandoned := s.abandoned.Load()
@@ -123,7 +124,7 @@ func (u *unit) refusalOfRead(err error) *refusal {
 	return failed(err)
 }
 
-func (s *slot) load() (Record, error) {
+func (s *slot) load() (storage.Record, error) {
 	s.stopClock()
 	defer s.startClock()
 	defer s.usedStore(s.storeClock())

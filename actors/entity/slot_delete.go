@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,7 +23,7 @@ import (
 func (e *Entity) Delete() { e.deletes = true }
 
 // prepareDeletion redacts the replies of the key, and adds its reminders to a change. It erases those that do not fit beforehand.
-func (s *slot) prepareDeletion(change *Change) *refusal {
+func (s *slot) prepareDeletion(change *storage.Change) *refusal {
 	u, self := s.unit, s.address()
 	s.pageIsStale.Store(true)
 	redacted := reply{Error: process.MarshalError(ErrDeleted)}
@@ -30,7 +31,7 @@ func (s *slot) prepareDeletion(change *Change) *refusal {
 	if errors.Is(err, process.ErrUnsupported) {
 		return failed(err)
 	}
-	var reminders []Handled
+	var reminders []storage.Handled
 	if err == nil {
 		reminders, err = delivery.ThinReminders(s.storeContext(), u.conn, self, *change, s.store)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/knownids"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // requestIDs are the ids that a key has in a remote store. They save the read before a call with a new id.
@@ -19,7 +20,7 @@ type requestIDs struct {
 	absent   []string      // the ids that the latest lookAhead has not found
 }
 
-func (ids *requestIDs) add(r Reply) {
+func (ids *requestIDs) add(r storage.Reply) {
 	if ids != nil {
 		ids.Add(r.ID)
 		ids.absent = slices.DeleteFunc(ids.absent, func(id string) bool { return id == r.ID })

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -91,9 +92,9 @@ func TestAReplyThatAppearsBehindAnEntitysBackCounts(t *testing.T) {
 				s.says("other", "1", "add x", "x")
 				s.says("a", "2", "read", "")
 				value, _ := store.Reply(s.t.Context(), at("other"), "1")
-				writer := entity.Owner{Group: "notes", Unit: "notes/9", Epoch: 1}
+				writer := storage.Owner{Group: "notes", Unit: "notes/9", Epoch: 1}
 				s.must(store.Open(s.t.Context(), writer))
-				s.must(store.Commit(s.t.Context(), writer, entity.Change{Key: "a", Replies: []entity.Reply{{ID: "1", Value: value, At: time.Now()}}}))
+				s.must(store.Commit(s.t.Context(), writer, storage.Change{Key: "a", Replies: []storage.Reply{{ID: "1", Value: value, At: time.Now()}}}))
 				c.after(s, store)
 				s.says("a", "1", "add x", "x")
 				s.says("a", "", "read", "")

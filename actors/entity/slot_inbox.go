@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -18,13 +19,13 @@ import (
 
 // An inbox is one pass over the due messages of a key.
 type inbox struct {
-	delivery.Pass[Message]
-	current  *delivery.Letter[Message] // of the job that is queued or open; nil: there is none
-	began    time.Duration             // on the unit's clock
-	isFresh  bool                      // the actor has not run since the page was read
-	read     int                       // messages of all pages
-	anyRef   Message                   // one of them
-	stillSet map[delivery.ID]bool      // the failed messages that are still stored
+	delivery.Pass[storage.Message]
+	current  *delivery.Letter[storage.Message] // of the job that is queued or open; nil: there is none
+	began    time.Duration                     // on the unit's clock
+	isFresh  bool                              // the actor has not run since the page was read
+	read     int                               // messages of all pages
+	anyRef   storage.Message                   // one of them
+	stillSet map[delivery.ID]bool              // the failed messages that are still stored
 }
 
 // A Delivery describes the durable message that an entity is handling.
@@ -124,9 +125,9 @@ func (s *slot) beginPass() {
 	s.inbox = &inbox{began: u.clock()}
 }
 
-func (s *slot) readPage(step delivery.Step[Message]) error {
+func (s *slot) readPage(step delivery.Step[storage.Message]) error {
 	in := s.inbox
-	q := InboxQuery{To: s.address(), Until: s.unit.uptime.Date(), Limit: step.Limit}
+	q := storage.InboxQuery{To: s.address(), Until: s.unit.uptime.Date(), Limit: step.Limit}
 	switch {
 	case step.Letter != nil:
 		q.After = &step.Letter.Message
@@ -135,14 +136,14 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 	}
 	s.stopClock()
 	defer s.startClock()
-	s.unit.local.scanner.Displaced.BringBack(s.key, s.unit.uptime.Cluster, func(h Handled) error { return reschedule(s, h) })
+	s.unit.local.scanner.Displaced.BringBack(s.key, s.unit.uptime.Cluster, func(h storage.Handled) error { return reschedule(s, h) })
 	page, err := s.unit.conn.Inbox(s.storeContext(), q)
 	if err != nil {
 		return err
 	}
-	letters := make([]delivery.Letter[Message], len(page))
+	letters := make([]delivery.Letter[storage.Message], len(page))
 	for i, m := range page {
-		letters[i], in.anyRef = delivery.Letter[Message]{Message: m, From: delivery.Sender(m.From), Timed: !m.Due.IsZero()}, m
+		letters[i], in.anyRef = delivery.Letter[storage.Message]{Message: m, From: delivery.Sender(m.From), Timed: !m.Due.IsZero()}, m
 	}
 	in.Read(letters)
 	in.isFresh, in.read = true, in.read+len(page)
@@ -150,19 +151,19 @@ func (s *slot) readPage(step delivery.Step[Message]) error {
 }
 
 // reschedule gives a stored message another time, without the actor.
-func reschedule(s *slot, h Handled) error {
+func reschedule(s *slot, h storage.Handled) error {
 	record, err := s.unit.conn.Load(s.storeContext(), s.address())
 	if err != nil {
 		return err
 	}
-	if _, err := s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Done: []Handled{h}}); err != nil {
+	if _, err := s.store(storage.Change{Key: s.key, Record: storage.Record{Version: record.Version}, Done: []storage.Handled{h}}); err != nil {
 		return err
 	}
 	s.unit.role.Logger().Info("a reminder that a wrong clock had put off is due again", slog.String("key", s.key), slog.String("what", h.Message.Name))
 	return nil
 }
 
-func (s *slot) mustWait(l *delivery.Letter[Message]) bool {
+func (s *slot) mustWait(l *delivery.Letter[storage.Message]) bool {
 	id, waits := s.unit.attempts.HoldsBack(l.Message)
 	if id != "" {
 		s.inbox.noteStillSet(id)
@@ -177,7 +178,7 @@ func (in *inbox) noteStillSet(id delivery.ID) {
 	in.stillSet[id] = true
 }
 
-func (s *slot) enqueue(l *delivery.Letter[Message]) {
+func (s *slot) enqueue(l *delivery.Letter[storage.Message]) {
 	u := s.unit
 	s.inbox.current = l
 	j := &job{slot: s}
@@ -207,7 +208,7 @@ func (s *slot) returnShare() {
 }
 
 // open makes a job that of a stored message.
-func (j *job) open(m Message) (err error) {
+func (j *job) open(m storage.Message) (err error) {
 	j.letter, err = delivery.Open(m)
 	j.letter.PlanRepetition(j.slot.unit.uptime.Date())
 	j.kind, j.Way = turn.Wake, turn.Wake

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -71,7 +72,7 @@ type countedStore struct {
 	reads atomic.Int64
 }
 
-func (c *countedStore) Inbox(ctx context.Context, q entity.InboxQuery) ([]entity.Message, error) {
+func (c *countedStore) Inbox(ctx context.Context, q storage.InboxQuery) ([]storage.Message, error) {
 	c.reads.Add(1)
 	return c.Store.Inbox(ctx, q)
 }

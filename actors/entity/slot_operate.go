@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -114,7 +115,7 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 		}
 		return
 	}
-	changed, r := s.treat(op, func(c Change) (uint64, error) { return u.conn.Commit(u.life, c) })
+	changed, r := s.treat(op, func(c storage.Change) (uint64, error) { return u.conn.Commit(u.life, c) })
 	release()
 	u.offer(s.key)
 	if u.claims.IsPaused() || !u.claims.Covers(s.key) { // the key has left without waiting for this write
@@ -128,7 +129,7 @@ func treatBeside(u *unit, j *job, op *wire.Operation) {
 }
 
 // treat retries, parks or drops messages, and returns the indexes of those that it has changed. It is for any goroutine.
-func (s *slot) treat(op *wire.Operation, commit func(Change) (uint64, error)) (changed []uint32, r *refusal) {
+func (s *slot) treat(op *wire.Operation, commit func(storage.Change) (uint64, error)) (changed []uint32, r *refusal) {
 	u := s.unit
 	switch op.GetVerb() {
 	case wire.Operation_VERB_RETRY, wire.Operation_VERB_PARK:
@@ -181,19 +182,19 @@ func (s *slot) changeFailures(op *wire.Operation) (changed []uint32, r *refusal)
 
 // dropMessages erases messages in one commit. If some are gone, or they are too many, it goes on by halves, the later half first. It leaves
 // their failures to the next pass.
-func (s *slot) dropMessages(op *wire.Operation, commit func(Change) (uint64, error)) (changed []uint32, r *refusal) {
+func (s *slot) dropMessages(op *wire.Operation, commit func(storage.Change) (uint64, error)) (changed []uint32, r *refusal) {
 	u := s.unit
 	record, err := u.conn.Load(u.life, s.address())
 	if err != nil {
 		return nil, u.refusalOfRead(err)
 	}
-	var all []Handled
+	var all []storage.Handled
 	for _, listed := range op.GetMessages() {
-		all = append(all, Handled{Message: listing.StoredOf(u.group, listed)})
+		all = append(all, storage.Handled{Message: listing.StoredOf(u.group, listed)})
 	}
 	var erase func(from, to int) error
 	erase = func(from, to int) error {
-		_, err := commit(Change{Key: s.key, Record: Record{Version: record.Version}, Done: all[from:to]})
+		_, err := commit(storage.Change{Key: s.key, Record: storage.Record{Version: record.Version}, Done: all[from:to]})
 		isGone := errors.Is(err, ErrConflict) && u.role.Active()
 		switch {
 		case to-from > 1 && (isGone || errors.Is(err, ErrTooLarge)):
@@ -226,7 +227,7 @@ func (s *slot) deleteKey() (existed bool, r *refusal) {
 	if err != nil {
 		return false, u.refusalOfRead(err)
 	}
-	change := Change{Key: s.key, Record: Record{Version: record.Version}, Write: true}
+	change := storage.Change{Key: s.key, Record: storage.Record{Version: record.Version}, Write: true}
 	if r := s.prepareDeletion(&change); r != nil {
 		return false, r
 	}

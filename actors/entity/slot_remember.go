@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -106,7 +107,7 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 		defer s.startClock()
 		copied := s.unit.conn.CopyOfReply(tag, id, value)
 		s.ids.add(copied)
-		_, err = s.store(Change{Key: s.key, Record: Record{Version: record.Version}, Replies: []Reply{copied}})
+		_, err = s.store(storage.Change{Key: s.key, Record: storage.Record{Version: record.Version}, Replies: []storage.Reply{copied}})
 	}
 	if err != nil {
 		return nil, uncertain(err)
@@ -115,9 +116,9 @@ func (s *slot) findReply(tag delivery.Tag, id string) (value []byte, r *refusal)
 }
 
 // appendReply appends the answer of a job, or its marker, as it is stored.
-func (s *slot) appendReply(all []Reply, j *job, r reply) []Reply {
+func (s *slot) appendReply(all []storage.Reply, j *job, r reply) []storage.Reply {
 	now := s.unit.conn.ReplyStamp()
-	stored := Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
+	stored := storage.Reply{ID: j.id, At: now, Value: wire.AppendRemembered(r.Append(nil), j.digest, now.UnixMicro())}
 	if j.IsMarked() {
 		stored.ID = lateID(j.id)
 	}

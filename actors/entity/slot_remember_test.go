@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/genstatem"
@@ -25,7 +26,7 @@ func (s *site) hasReplies(store entity.Store, want int) {
 	s.t.Helper()
 	got := len(s.member.Dict().View().FetchKeys("entity/notes/request/"))
 	if store != nil {
-		page, _ := store.(entity.ReplyLister).Replies(s.t.Context(), entity.ReplyQuery{Group: "notes", Before: time.Now().AddDate(999, 0, 0), Limit: 99})
+		page, _ := store.(storage.ReplyLister).Replies(s.t.Context(), storage.ReplyQuery{Group: "notes", Before: time.Now().AddDate(999, 0, 0), Limit: 99})
 		got = len(page)
 	}
 	if got != want {

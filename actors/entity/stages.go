@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -96,7 +97,7 @@ func (s *slot) usedStore(began time.Duration) {
 			j.watch.read.Add(int64(took))
 		}
 		if span := j.watch.traced.Load(); span != nil {
-			childSpan(span.tracer, span, StageStore, s.unit.uptime.Start.Add(began), took)
+			childSpan(span.tracer, span, entityhost.StageStore, s.unit.uptime.Start.Add(began), took)
 		}
 	}
 }
@@ -110,36 +111,36 @@ func (j *job) waitedForStore(since time.Duration) {
 	took := u.clock() - since
 	j.watch.written.Add(int64(took))
 	if span := j.watch.traced.Load(); span != nil {
-		childSpan(span.tracer, span, StageStore, u.uptime.Start.Add(since), took)
+		childSpan(span.tracer, span, entityhost.StageStore, u.uptime.Start.Add(since), took)
 	}
 }
 
 // endStages reports the stages of a job once. The encoded error is empty if the job has succeeded.
-func (j *job) endStages(o *Observer, now time.Duration, failure []byte) {
+func (j *job) endStages(o *entityhost.Observer, now time.Duration, failure []byte) {
 	u, w := j.slot.unit, &j.watch
 	opened := time.Duration(w.opened.Swap(0))
 	if opened == 0 {
 		return
 	}
 	span := w.traced.Load()
-	report := func(stage Stage, from, took time.Duration) {
+	report := func(stage entityhost.Stage, from, took time.Duration) {
 		if o.Staged != nil {
 			o.Staged(u.group, stage, took)
 		}
-		if span != nil && stage != StageStore { // usedStore has made a span of each request
+		if span != nil && stage != entityhost.StageStore { // usedStore has made a span of each request
 			childSpan(span.tracer, span, stage, u.uptime.Start.Add(from), took)
 		}
 	}
 	reached, read, written := time.Duration(w.reached.Load()), time.Duration(w.read.Load()), time.Duration(w.written.Load())
-	report(StageQueue, j.came, opened-j.came)
+	report(entityhost.StageQueue, j.came, opened-j.came)
 	if w.hasSpawn.Load() {
-		report(StageStart, opened+read, cmp.Or(reached, now)-opened-read)
+		report(entityhost.StageStart, opened+read, cmp.Or(reached, now)-opened-read)
 	}
 	if reached != 0 {
-		report(StageHandler, reached, now-reached-written)
+		report(entityhost.StageHandler, reached, now-reached-written)
 	}
 	if read+written > 0 {
-		report(StageStore, 0, read+written)
+		report(entityhost.StageStore, 0, read+written)
 	}
 	if span == nil {
 		return

@@ -17,7 +17,9 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -52,7 +54,7 @@ func (d *tardy) HandleCast(ctx *genserver.Context, _ any) genserver.Return {
 // A tardyStore takes 4 ms for a commit.
 type tardyStore struct{ entity.Store }
 
-func (s tardyStore) Commit(ctx context.Context, o entity.Owner, c entity.Change) (uint64, error) {
+func (s tardyStore) Commit(ctx context.Context, o storage.Owner, c storage.Change) (uint64, error) {
 	time.Sleep(4 * time.Millisecond)
 	return s.Store.Commit(ctx, o, c)
 }
@@ -63,16 +65,16 @@ type observed struct {
 	tracer trace.Tracer
 	spans  *tracetest.SpanRecorder
 	lock   sync.Mutex
-	sums   map[entity.Stage]time.Duration
+	sums   map[entityhost.Stage]time.Duration
 }
 
 func runObserved(t *testing.T, f func(*testing.T, *observed)) {
 	props := genserver.Props(func() genserver.Server { return &tardy{} })
 	runProps(t, props, entity.Config{Store: tardyStore{storetest.NewMemory()}}, func(t *testing.T, s *site) {
-		o := &observed{site: s, spans: tracetest.NewSpanRecorder(), sums: map[entity.Stage]time.Duration{}}
+		o := &observed{site: s, spans: tracetest.NewSpanRecorder(), sums: map[entityhost.Stage]time.Duration{}}
 		o.tracer = sdktrace.NewTracerProvider(sdktrace.WithSpanProcessor(o.spans)).Tracer("test")
 		actorstest.Sleep(time.Second) // the unit claims its keys
-		defer entity.Observe(s.system, entity.Observer{Tracer: o.tracer, Staged: func(_ string, stage entity.Stage, took time.Duration) {
+		defer entityhost.Observe(s.system, entityhost.Observer{Tracer: o.tracer, Staged: func(_ string, stage entityhost.Stage, took time.Duration) {
 			o.lock.Lock()
 			defer o.lock.Unlock()
 			o.sums[stage] += took
@@ -86,7 +88,7 @@ func (o *observed) took(want string) {
 	actorstest.Sleep(0)
 	o.lock.Lock()
 	defer o.lock.Unlock()
-	maps.DeleteFunc(o.sums, func(_ entity.Stage, d time.Duration) bool { return d == 0 })
+	maps.DeleteFunc(o.sums, func(_ entityhost.Stage, d time.Duration) bool { return d == 0 })
 	if got := fmt.Sprint(o.sums); got != "map["+want+"]" {
 		o.t.Errorf("the stages took %s, want %s", got, want)
 	}

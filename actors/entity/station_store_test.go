@@ -11,7 +11,9 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
 
@@ -52,7 +54,7 @@ func TestWhatFollowsAnUncertainCommitWaitsForAConfirmedWrite(t *testing.T) {
 					actorstest.Sleep(3 * time.Second)
 					s.says("a", "1", "add y", "xy")
 					s.saw("a:add y", want)
-					if g := s.stats(); g.LostWrites != (entity.Trouble{}) || g.StoreFailing != (entity.Trouble{}) {
+					if g := s.stats(); g.LostWrites != (entityhost.Trouble{}) || g.StoreFailing != (entityhost.Trouble{}) {
 						t.Errorf("%+v", g)
 					}
 				})
@@ -84,7 +86,7 @@ type lateStore struct {
 	isLate atomic.Bool
 }
 
-func (l *lateStore) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+func (l *lateStore) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (uint64, error) {
 	if !l.isLate.Swap(false) {
 		return l.Memory.Commit(ctx, owner, c)
 	}
@@ -155,7 +157,7 @@ func TestAGroupRecoversFromARestoreAndSaysSo(t *testing.T) {
 				if _, err := s.member.Dict().Erase(t.Context(), loss.Record); err != nil {
 					t.Error(err)
 				}
-				if actorstest.Sleep(time.Minute); s.stats().LostWrites != (entity.Trouble{}) {
+				if actorstest.Sleep(time.Minute); s.stats().LostWrites != (entityhost.Trouble{}) {
 					t.Errorf("it is raised again: %+v", s.stats())
 				}
 			})
@@ -169,7 +171,7 @@ type pickyStore struct {
 	refusesCommits atomic.Bool
 }
 
-func (p *pickyStore) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+func (p *pickyStore) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (uint64, error) {
 	if p.refusesCommits.Load() {
 		return 0, fmt.Errorf("%w: permission denied", entity.ErrUnavailable)
 	}
@@ -204,7 +206,7 @@ func TestAFailingStoreRaisesAnAlarmUntilItRecovers(t *testing.T) {
 			db.refusesCommits.Store(false)
 			actorstest.Sleep(2 * time.Second)
 			s.says("a", "", "add y", "xy")
-			if g := s.stats(); g.StoreFailing != (entity.Trouble{}) || g.LostWrites != (entity.Trouble{}) {
+			if g := s.stats(); g.StoreFailing != (entityhost.Trouble{}) || g.LostWrites != (entityhost.Trouble{}) {
 				t.Errorf("%s: %+v", words, g)
 			}
 		})
@@ -263,12 +265,12 @@ func (n narrowStore) use() {
 	<-n.connections
 }
 
-func (n narrowStore) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+func (n narrowStore) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (uint64, error) {
 	n.use()
 	return n.Store.Commit(ctx, owner, c)
 }
 
-func (n narrowStore) Inbox(ctx context.Context, q entity.InboxQuery) ([]entity.Message, error) {
+func (n narrowStore) Inbox(ctx context.Context, q storage.InboxQuery) ([]storage.Message, error) {
 	n.use()
 	return n.Store.Inbox(ctx, q)
 }

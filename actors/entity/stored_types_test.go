@@ -11,7 +11,9 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genstatem"
 	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/behaviours/process"
@@ -56,8 +58,8 @@ func copiedTypes(t *testing.T, db entity.Store, group string) string {
 
 // plantTypes writes the copy in its stored format.
 func (s *site) plantTypes(db *storetest.Memory, group, record string) {
-	s.must(nil, db.Import(s.t.Context(), entity.Owner{}, []entity.Item{{
-		Of: entity.Address{Group: "/types", Key: group}, Kind: entity.ReplyItem, Reply: entity.Reply{ID: "latest", Value: []byte(record)},
+	s.must(nil, db.Import(s.t.Context(), storage.Owner{}, []storage.Item{{
+		Of: entity.Address{Group: "/types", Key: group}, Kind: storage.ReplyItem, Reply: storage.Reply{ID: "latest", Value: []byte(record)},
 	}}))
 }
 
@@ -92,7 +94,7 @@ func TestAStoreRemembersTheTypesThatItsClusterHasForgotten(t *testing.T) {
 					t.Error("the unit has not failed")
 				}
 				s.must(s.member.Dict().Erase(t.Context(), "entity/notes/types"))
-				if err := entity.PreflightOf(s.newApp)(t.Context(), s.member.Dict(), "notes", true); !errors.Is(err, shape.ErrChanged) {
+				if err := entityhost.PreflightOf(s.newApp)(t.Context(), s.member.Dict(), "notes", true); !errors.Is(err, shape.ErrChanged) {
 					t.Errorf("the preflight: %v", err)
 				}
 				s.release(jarsOf[jarWithLid](db))
@@ -109,7 +111,7 @@ type refusesImports struct {
 	refuses atomic.Bool
 }
 
-func (r *refusesImports) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+func (r *refusesImports) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	if r.refuses.Load() {
 		return errRefused
 	}
@@ -159,7 +161,7 @@ func TestTheCopyOfTheTypesFollowsTheData(t *testing.T) {
 		s.configure(entity.Config{Store: db})
 		s.leave(db)
 		s.plantTypes(db.Memory, "old", typesWithCork)
-		s.must(entity.Purge(t.Context(), dict, surroundings{s.site}.Group, func(string, uint64) bool { return false }, "old"))
+		s.must(entityhost.Purge(t.Context(), dict, surroundings{s.site}.Group, func(string, uint64) bool { return false }, "old"))
 		if left := copiedTypes(t, db, "old"); left != "" {
 			t.Errorf("the purge has left %s", left)
 		}
@@ -227,7 +229,7 @@ func TestWhenThePreflightOfAMovableGroupReadsItsStore(t *testing.T) {
 			for i, err := 0, error(nil); err == nil; i++ { // a full dictionary still takes the record
 				_, err = dict.Store(t.Context(), fmt.Sprint(i), nil)
 			}
-			if err := entity.PreflightOf(jarsOf[jar](db))(t.Context(), dict, "others", true); errors.Is(err, shape.ErrChanged) != c.reads {
+			if err := entityhost.PreflightOf(jarsOf[jar](db))(t.Context(), dict, "others", true); errors.Is(err, shape.ErrChanged) != c.reads {
 				t.Errorf("%s: %v", name, err)
 			}
 		}, gdict.MaxTotal(20_000), gdict.Reserve("own/", 10_000))
@@ -356,7 +358,7 @@ type swappedStore struct {
 	isSwapped atomic.Bool
 }
 
-func (s *swappedStore) Open(ctx context.Context, owner entity.Owner) (string, error) {
+func (s *swappedStore) Open(ctx context.Context, owner storage.Owner) (string, error) {
 	name, err := s.Memory.Open(ctx, owner)
 	return fmt.Sprint(name, s.isSwapped.Load()), err
 }

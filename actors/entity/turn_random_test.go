@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
@@ -125,7 +126,7 @@ func judgeWays(t *testing.T, s stage, seed uint64, keys []string, outcomes *sync
 			t.Errorf("seed %d: %s has the outcome %v, and is stored: %v", seed, mark, err, isStored)
 		}
 	}
-	if g := s.stats(); g != (entity.GroupStats{Group: "notes", Recent: g.Recent, RecentFailed: g.RecentFailed, RecentFailedKeys: g.RecentFailedKeys, Outcomes: g.Outcomes}) {
+	if g := s.stats(); g != (entityhost.GroupStats{Group: "notes", Recent: g.Recent, RecentFailed: g.RecentFailed, RecentFailedKeys: g.RecentFailedKeys, Outcomes: g.Outcomes}) {
 		t.Errorf("seed %d: at rest: %+v", seed, g)
 	}
 	s.hasNoMessages()

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -444,7 +445,7 @@ func TestTheDeadlineAndTheTraceReachTheEntity(t *testing.T) {
 func TestEntitiesAreObserved(t *testing.T) {
 	run(t, entity.Config{}, func(t *testing.T, s *site) {
 		var started, took atomic.Int64
-		defer entity.Observe(s.system, entity.Observer{
+		defer entityhost.Observe(s.system, entityhost.Observer{
 			Activated: func(string) { started.Add(1) },
 			Answered:  func(_ string, d time.Duration) { took.Add(int64(d)) },
 		})()
@@ -452,7 +453,7 @@ func TestEntitiesAreObserved(t *testing.T) {
 		s.casts("a", "slow")
 		s.casts("a", "read")
 		actorstest.Sleep(0)
-		if got, want := s.stats(), (entity.GroupStats{Group: "notes", Live: 2, Queued: 1}); got != want {
+		if got, want := s.stats(), (entityhost.GroupStats{Group: "notes", Live: 2, Queued: 1}); got != want {
 			t.Errorf("%+v, wanted %+v", got, want)
 		}
 		if s.says("a", "", "read", ""); started.Load() != 2 || time.Duration(took.Load()) != time.Second {

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -49,7 +50,7 @@ type unit struct {
 	// The time that a key has to leave: for a callback or an answer, and for its queued casts and its Terminate.
 	grace, patience time.Duration
 
-	owner    Owner
+	owner    storage.Owner
 	conn     *storeconn.Conn
 	inMoves  *moving.Participant
 	attempts *delivery.AttemptLog

@@ -8,7 +8,7 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// HandleEncoded implements active.Handler.
+// HandleEncoded implements doors.Handler.
 func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
 	if req.Type != wire.RequestType {
 		return false

@@ -13,6 +13,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
@@ -306,7 +307,7 @@ func TestACallbackThatEndsItsGoroutineLeavesItsKeyUsable(t *testing.T) {
 		for range 5 {
 			s.fails("a", "", "exit x", active.ErrUncertain, "abandoned")
 		}
-		if s.says("a", "", "add y", "y"); s.stats() != (entity.GroupStats{Group: "notes", Live: 1}) {
+		if s.says("a", "", "add y", "y"); s.stats() != (entityhost.GroupStats{Group: "notes", Live: 1}) {
 			t.Errorf("%+v", s.stats())
 		}
 	})

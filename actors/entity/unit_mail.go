@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
+	"github.com/gendac/gendac/actors/entity/storage"
 )
 
 // wakeWhenDue wakes a key when a message is due. The message is in the dictionary at rev, if that is not zero.
@@ -22,7 +23,7 @@ func (u *unit) wakeWhenDue(key string, due time.Time, rev uint64) {
 func (u *unit) isNear(due time.Time) bool { return u.uptime.Cluster.Until(due) < 2*delivery.ScanEvery }
 
 // found takes a key with a due message from the scanner.
-func (u *unit) found(w Wake) {
+func (u *unit) found(w storage.Wake) {
 	if !u.attempts.IsBackingOff(w) && !u.local.limiter.IsPutOff(u, w) {
 		u.offer(w.Key)
 	}

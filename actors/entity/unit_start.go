@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
@@ -19,6 +18,8 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
+	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/gdict"
 )
@@ -48,7 +49,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 		Config: a.config, app: a, role: role, system: role.System(), copies: copies, uptime: timing.Uptime{Start: time.Now(), Cluster: clock},
 		dict: role.Dict(), keys: dictstore.PrefixOf(group), group: group, number: number,
 		claims: ownership.New(role.Dict(), ownership.GroupOf(group, copies.MayAct), number, role.Epoch()),
-		owner:  Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
+		owner:  storage.Owner{Group: group, Unit: ownership.UnitName(group, number), Epoch: role.Epoch()},
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
 	mayFollowDeath := s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
@@ -61,7 +62,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	u.connect()
 	u.join(mayFollowDeath)
 	context.AfterFunc(role, u.quit)
-	u.unserve = active.Serve(u.system, role.Instance(), role.Epoch(), u)
+	u.unserve = doors.Serve(u.system, role.Instance(), role.Epoch(), u)
 	role.Go(u.conn.Run)
 	role.Go(u.follow)
 	role.Go(u.attempts.Run)
@@ -139,12 +140,12 @@ func (local *localGroup) scanScope() (_ delivery.Scope, isOpen bool) {
 		return delivery.Scope{}, false
 	}
 	local.startSweep()
-	wakers := map[int]func(Wake){}
+	wakers := map[int]func(storage.Wake){}
 	for _, u := range local.allUnits() {
 		wakers[u.number] = u.found
 	}
 	copies, _ := through.Copies.Count()
-	wakerOf := func(key string) func(Wake) { return wakers[ownership.CopyOf(key, copies)] }
+	wakerOf := func(key string) func(storage.Wake) { return wakers[ownership.CopyOf(key, copies)] }
 	store, weight := through.Among(copies, slices.Collect(maps.Keys(wakers)))
 	return delivery.Scope{Store: store, Clock: through.Clock.Cluster, Weight: weight, Logger: through.Role.Logger(), WakerOf: wakerOf}, true
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict/gdicttest"
@@ -29,7 +30,7 @@ type database struct {
 
 var errDown = fmt.Errorf("%w: connection refused", entity.ErrUnavailable)
 
-func (d *database) Open(ctx context.Context, owner entity.Owner) (string, error) {
+func (d *database) Open(ctx context.Context, owner storage.Owner) (string, error) {
 	if d.down.Load() {
 		return "", errDown
 	}
@@ -37,25 +38,25 @@ func (d *database) Open(ctx context.Context, owner entity.Owner) (string, error)
 	return d.name, err
 }
 
-func (d *database) Load(ctx context.Context, of entity.Address) (entity.Record, error) {
+func (d *database) Load(ctx context.Context, of entity.Address) (storage.Record, error) {
 	if d.hangs.Swap(false) {
 		<-ctx.Done()
-		return entity.Record{}, ctx.Err()
+		return storage.Record{}, ctx.Err()
 	}
 	if d.down.Load() {
-		return entity.Record{}, errors.New("connection refused")
+		return storage.Record{}, errors.New("connection refused")
 	}
 	return d.Store.Load(ctx, of)
 }
 
-func (d *database) Inbox(ctx context.Context, q entity.InboxQuery) ([]entity.Message, error) {
+func (d *database) Inbox(ctx context.Context, q storage.InboxQuery) ([]storage.Message, error) {
 	if d.down.Load() {
 		return nil, errDown
 	}
 	return d.Store.Inbox(ctx, q)
 }
 
-func (d *database) Commit(ctx context.Context, owner entity.Owner, c entity.Change) (uint64, error) {
+func (d *database) Commit(ctx context.Context, owner storage.Owner, c storage.Change) (uint64, error) {
 	if d.down.Load() {
 		return 0, errDown
 	}
@@ -224,12 +225,12 @@ func TestAMessageInADatabaseWaitsUntilItsReceiversStoreIsKnown(t *testing.T) {
 
 // sendFromOthers stores a message to "notes" as a group that uses the dictionary does.
 func sendFromOthers(t *testing.T, s stage) error {
-	stores, owner := dictstore.New(s.member.Dict()), entity.Owner{Group: "others", Unit: "others", Epoch: 1}
+	stores, owner := dictstore.New(s.member.Dict()), storage.Owner{Group: "others", Unit: "others", Epoch: 1}
 	if _, err := stores.Open(t.Context(), owner); err != nil {
 		t.Fatal(err)
 	}
-	m := entity.Message{From: entity.Address{Group: "others", Key: "a"}, To: at("b")}
-	_, err := stores.Commit(t.Context(), owner, entity.Change{Key: "a", Put: []entity.Message{m, m}})
+	m := storage.Message{From: entity.Address{Group: "others", Key: "a"}, To: at("b")}
+	_, err := stores.Commit(t.Context(), owner, storage.Change{Key: "a", Put: []storage.Message{m, m}})
 	return err
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -75,7 +76,7 @@ func (u *unit) answerSurvey(ctx context.Context, q *wire.Survey) (*wire.Surveyed
 	switch of := q.GetOf().(type) {
 	case *wire.Survey_Keys:
 		limit := min(max(1, int(of.Keys.GetLimit())), MaxPage)
-		keys, err := bulk.Keys(ctx, KeyQuery{Group: u.group, Prefix: string(of.Keys.GetPrefix()), From: string(of.Keys.GetFrom()), Limit: limit})
+		keys, err := bulk.Keys(ctx, storage.KeyQuery{Group: u.group, Prefix: string(of.Keys.GetPrefix()), From: string(of.Keys.GetFrom()), Limit: limit})
 		found := &wire.Surveyed{}
 		for _, key := range keys {
 			found.Keys = append(found.Keys, []byte(key))
@@ -112,7 +113,7 @@ func (u *unit) readInto(found *wire.Inspection, at Address) error {
 		return err
 	}
 	found.State, found.Machine = record.State, record.Machine
-	messages, err := u.conn.Inbox(ctx, InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
+	messages, err := u.conn.Inbox(ctx, storage.InboxQuery{To: at, Until: timing.EndOfTime, Limit: maxPending})
 	for _, m := range messages {
 		var body wire.Durable
 		_ = proto.Unmarshal(m.Body, &body) // a damaged message is shown without a type

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -46,7 +47,7 @@ type Sent struct {
 // rehearsed is what the application of a kind offers to this package.
 type rehearsed interface {
 	app.App
-	Rehearse(sent func(entity.Message, any), drifted func(string))
+	Rehearse(sent func(storage.Message, any), drifted func(string))
 	Contract() shape.Contract
 }
 
@@ -79,7 +80,7 @@ func (k *Kit) check(err error) {
 	}
 }
 
-func (k *Kit) noteSent(m entity.Message, content any) {
+func (k *Kit) noteSent(m storage.Message, content any) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.sent = append(k.sent, Sent{From: m.From, To: m.To, Message: content, Name: m.Name, Due: m.Due})

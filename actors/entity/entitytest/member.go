@@ -11,9 +11,10 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -66,7 +67,7 @@ func (m *member) start() error {
 			return err
 		}
 		pid := m.system.Root.Spawn(actor.PropsFromProducer(func() actor.Actor { return instance{a, ctx} }))
-		shut := active.Open(m.system, instanceOf(group), epoch, ctx, pid)
+		shut := doors.Open(m.system, instanceOf(group), epoch, ctx, pid)
 		m.stops = append(m.stops, func() {
 			leave()
 			shut()
@@ -90,7 +91,7 @@ func (m *member) stop() {
 // nextDue returns when the first stored message is due, or end if that is earlier.
 func (m *member) nextDue(ctx context.Context, end time.Time) (time.Time, error) {
 	for group := range m.apps {
-		due, err := dictstore.New(m.dict).Due(ctx, entity.DueQuery{Group: group, Until: end, Limit: 1})
+		due, err := dictstore.New(m.dict).Due(ctx, storage.DueQuery{Group: group, Until: end, Limit: 1})
 		if err != nil || (len(due) > 0 && due[0].Due.Before(time.Now())) {
 			return time.Now(), err
 		}
@@ -130,7 +131,7 @@ type instance struct {
 func (instance) AnswersCalls() {}
 
 func (i instance) Receive(c actor.Context) {
-	if through, is := c.Message().(*active.Message); is {
+	if through, is := c.Message().(*doors.Message); is {
 		if msg, ok := through.Take(); ok {
 			i.app.Receive(i.ctx, msg)
 		}

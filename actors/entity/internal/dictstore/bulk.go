@@ -10,10 +10,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
@@ -80,7 +80,7 @@ func (s *Store) Replies(ctx context.Context, q storage.ReplyQuery) (page []stora
 }
 
 // Inboxes begins the keys of the group's messages.
-func (p Prefix) Inboxes() string { return string(p) + layout.Inboxes }
+func (p Prefix) Inboxes() string { return string(p) + entitylayout.Inboxes }
 
 func messagesIn(view gdict.View, group string) iter.Seq[storage.Message] {
 	return func(yield func(storage.Message) bool) {

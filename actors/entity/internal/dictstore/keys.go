@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gendac/gendac/actors/entity/internal/layout"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
@@ -41,7 +41,7 @@ type Prefix string
 
 // The beginnings of all keys of entities, and of those that belong to no group.
 const (
-	AllGroups = layout.Root
+	AllGroups = entitylayout.Root
 	Shared    = AllGroups + "/"
 )
 
@@ -62,10 +62,10 @@ func GroupOf(key string) string {
 }
 
 // State returns the dictionary key of an entity's state.
-func (p Prefix) State(key string) string { return string(p) + layout.States + key }
+func (p Prefix) State(key string) string { return string(p) + entitylayout.States + key }
 
 // Requests begins the keys of remembered replies.
-func (p Prefix) Requests() string { return string(p) + layout.Replies }
+func (p Prefix) Requests() string { return string(p) + entitylayout.Replies }
 
 func (p Prefix) request(key, id string) string {
 	return p.Requests() + strconv.Itoa(len(key)) + "/" + key + "/" + id
@@ -120,7 +120,7 @@ func (p Prefix) Types() string { return string(p) + "types" }
 func Fixed(n int) string { return fmt.Sprintf("%010d", n) }
 
 // Hash is the 64-bit FNV-1a hash.
-func Hash(key string) uint64 { return layout.Hash(key) }
+func Hash(key string) uint64 { return entitylayout.Hash(key) }
 
 // GroupsIn yields the groups that have keys in the dictionary; on a thin member, in its catalog. It costs one search for each.
 func GroupsIn(view gdict.View) iter.Seq[string] {

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
@@ -32,12 +32,12 @@ const (
 	hexDigits = 16
 )
 
-func (p Prefix) machine(key string) string { return string(p) + layout.Machines + key }
+func (p Prefix) machine(key string) string { return string(p) + entitylayout.Machines + key }
 
 func (p Prefix) inbox(key string) string { return p.Inboxes() + sized(key) }
 
 // Index begins the keys that order the group's messages by their time.
-func (p Prefix) Index() string { return string(p) + layout.Index }
+func (p Prefix) Index() string { return string(p) + entitylayout.Index }
 
 func (p Prefix) wake(due time.Time, key string) string {
 	return p.Index() + Hex(timing.Micros(due)) + "/" + sized(key)

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
@@ -49,7 +49,7 @@ func (s *Store) Version(of storage.Address) uint64 {
 
 // EditedAt returns when a remote store last heard that somebody other than a unit may have written a record.
 func (s *Store) EditedAt(of storage.Address) time.Time {
-	return s.dict.EntityData().EditedAt(AllGroups + of.Group + "/" + layout.States + of.Key)
+	return s.dict.EntityData().EditedAt(AllGroups + of.Group + "/" + entitylayout.States + of.Key)
 }
 
 // Namesake returns the message that now has the sender, receiver and name of a named message from Inbox.

@@ -1,6 +1,7 @@
 package dictstore
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -12,10 +13,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity/internal/layout"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
@@ -51,7 +52,7 @@ func check(t *testing.T, err error) {
 
 func startWorker(t *testing.T) *worker {
 	limit, quiet := gdict.MaxOps(1<<16), gdict.Logger(slog.New(slog.DiscardHandler))
-	w := &worker{server: gdict.New(gdict.EntityLayout(layout.Keys{}), limit), dict: gdict.New(gdict.EntityLayout(layout.Keys{}), limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"}))}
+	w := &worker{server: gdict.New(gdict.EntityLayout(entitylayout.Keys{}), limit), dict: gdict.New(gdict.EntityLayout(entitylayout.Keys{}), limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"}))}
 	members, servers := []genleader.Member{{Name: "server", Incarnation: 1}, {Name: "worker", Incarnation: 1}}, []string{"server"}
 	var groups [2]*genleader.Group
 	linked := make(chan struct{})
@@ -132,6 +133,34 @@ func TestLoadsShareRequests(t *testing.T) {
 	})
 }
 
+func TestARecordThatComesInTwoAnswersIsOfOneWrite(t *testing.T) {
+	withWorker(t, func(t *testing.T, w *worker) {
+		var version uint64
+		write := func(n int64) {
+			text := bytes.Repeat(fmt.Append(nil, n), 1<<20) // it fills an answer
+			version = commit(t, New(w.server), storage.Change{Key: "ann", Write: true, Record: storage.Record{State: text, Machine: text, Version: version}})
+		}
+		write(0)
+		w.afterQuery = func(n int64) {
+			if n < 4 {
+				write(n)
+			}
+		}
+		store := New(w.dict)
+		r, err := store.Load(t.Context(), ann)
+		if err != nil || string(r.State) != string(r.Machine) {
+			t.Fatalf("the state is %.8q, and the machine %.8q: %v", r.State, r.Machine, err)
+		}
+		if n := w.queries.Load(); n <= 2 {
+			t.Errorf("%d requests: the record was not read again", n)
+		}
+		commit(t, store, storage.Change{Key: "ann", Write: true, Record: storage.Record{State: r.State, Version: r.Version}})
+		if r, _ := New(w.server).Load(t.Context(), ann); len(r.Machine) > 0 {
+			t.Error("a write without a machine has left the former one")
+		}
+	})
+}
+
 func TestAnInboxThatComesInSeveralAnswersHasNoGap(t *testing.T) {
 	withWorker(t, func(t *testing.T, w *worker) {
 		put := func(number uint64, body []byte) {
@@ -159,7 +188,7 @@ func TestAWorkerIsToldOnlyOfItsOwnDueMessages(t *testing.T) {
 		for i := range 40 {
 			key := fmt.Sprint("k/", 10+i)
 			all = append(all, slices.Repeat([]storage.Message{{To: storage.Address{Group: "g", Key: key}}}, 20)...)
-			if layout.CopyOfHash(Hash(key), 5)%2 == 0 {
+			if entitylayout.CopyOfHash(Hash(key), 5)%2 == 0 {
 				want = append(want, storage.Wake{Key: key})
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -25,9 +26,6 @@ const purging = "purging "
 
 // purgeFor is how long one step of a purge erases.
 const purgeFor = 3 * time.Second
-
-// ErrPurgeRefused says that a group cannot be purged now.
-var ErrPurgeRefused = errors.New("entity: the purge is refused")
 
 // Groups are the running groups of a cluster. A removed group's store is reached through one of them.
 type Groups interface {
@@ -46,7 +44,7 @@ func PlaceOf(view gdict.View, group string) (place string, rev uint64) {
 
 // SurveyStore asks the running groups that use a Store until one answers.
 func SurveyStore(ctx context.Context, view gdict.View, running Groups, place string, q *wire.Survey) (*wire.Surveyed, error) {
-	err := fmt.Errorf("%w: no group of the specification uses %s, so no member has it open; run another group on that store", ErrPurgeRefused, place)
+	err := fmt.Errorf("%w: no group of the specification uses %s, so no member has it open; run another group on that store", entityhost.ErrPurgeRefused, place)
 	for group := range dictstore.GroupsIn(view) {
 		declared, _ := view.Find(dictstore.PrefixOf(group).Store())
 		if string(declared.Value) != place || !running.IsSpecified(group) {
@@ -76,13 +74,13 @@ func Purge(ctx context.Context, dict *gdict.Dict, running Groups, mayAct func(un
 	held := ownership.GroupOf(group, mayAct)
 	switch {
 	case !IsGroupName(group):
-		return false, fmt.Errorf("%w: %.200q is not a valid group name", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: %.200q is not a valid group name", entityhost.ErrPurgeRefused, group)
 	case running.IsSpecified(group):
-		return false, fmt.Errorf("%w: the specification has the group %s: remove it first", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: the specification has the group %s: remove it first", entityhost.ErrPurgeRefused, group)
 	case Read(view).Moves(group):
-		return false, fmt.Errorf("%w: %s is being moved to another store: abort that first", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: %s is being moved to another store: abort that first", entityhost.ErrPurgeRefused, group)
 	case held.IsServed(view, ownership.NoCopy):
-		return false, fmt.Errorf("%w: a unit of %s has not stopped yet", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: a unit of %s has not stopped yet", entityhost.ErrPurgeRefused, group)
 	}
 	place, rev := PlaceOf(view, group)
 	if place != storeconn.Dictionary {
@@ -95,7 +93,7 @@ func Purge(ctx context.Context, dict *gdict.Dict, running Groups, mayAct func(un
 	err = dictstore.PurgeGroup(step, dict, group, rev)
 	switch {
 	case errors.Is(err, storage.ErrConflict):
-		return false, fmt.Errorf("%w: %s has been started again, or another purge is under way", ErrPurgeRefused, group)
+		return false, fmt.Errorf("%w: %s has been started again, or another purge is under way", entityhost.ErrPurgeRefused, group)
 	case err != nil && step.Err() != nil && ctx.Err() == nil:
 		return false, nil
 	}

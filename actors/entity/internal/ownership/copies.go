@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/gendac/gendac/actors/entity/internal/dictstore"
-	"github.com/gendac/gendac/actors/entity/internal/layout"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 )
 
 // Members of all releases have to agree on everything in this file.
@@ -31,7 +31,7 @@ func CopyOfHash(h uint64, copies int) int {
 	case copies == 1:
 		return OnlyCopy
 	}
-	return layout.CopyOfHash(h, copies)
+	return entitylayout.CopyOfHash(h, copies)
 }
 
 // CopyOf returns the number of the copy that has a key among so many copies.

@@ -528,7 +528,7 @@ func (x *Tags) GetTags() []string {
 	return nil
 }
 
-// KeySurvey is entity.KeyQuery.
+// KeySurvey is storage.KeyQuery.
 type KeySurvey struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Prefix        []byte                 `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`

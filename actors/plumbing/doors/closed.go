@@ -1,4 +1,4 @@
-package active
+package doors
 
 import (
 	"maps"
@@ -10,6 +10,9 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
+
+// LongestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
+const LongestMove = 70 * time.Second
 
 // afterFailure is how long the closedDoor of a failed tree stands. It outlasts the 5 s for which the tree's stop waits for functions of Go.
 const afterFailure = 6 * time.Second
@@ -51,23 +54,23 @@ func (b *sentBack) wouldOvertake(stamp departure.Stamp) bool {
 	return false
 }
 
-// standing has the timer that removes each closedDoor. It is guarded by doors.
+// standing has the timer that removes each closedDoor. It is guarded by registering.
 var standing = map[*closedDoor]*time.Timer{}
 
 // stand replaces the activation's door for a time.
 func (d *closedDoor) stand(lasts time.Duration) {
-	doors.Lock()
-	defer doors.Unlock()
+	registering.Lock()
+	defer registering.Unlock()
 	id := ID(d.instance, d.epoch)
 	d.system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d)
 	standing[d] = time.AfterFunc(lasts, func() {
-		doors.Lock()
-		defer doors.Unlock()
+		registering.Lock()
+		defer registering.Unlock()
 		d.remove()
 	})
 }
 
-// remove is called with doors held.
+// remove is called with registering held.
 func (d *closedDoor) remove() {
 	delete(standing, d)
 	id, registry := ID(d.instance, d.epoch), d.system.ProcessRegistry
@@ -76,10 +79,10 @@ func (d *closedDoor) remove() {
 	}
 }
 
-// RemoveClosedDoors removes what stops have left in an actor system. A member calls it at its end; programs have no use for it.
-func RemoveClosedDoors(system *actor.ActorSystem) {
-	doors.Lock()
-	defer doors.Unlock()
+// RemoveClosed removes what stops have left in an actor system. A member calls it at its end.
+func RemoveClosed(system *actor.ActorSystem) {
+	registering.Lock()
+	defer registering.Unlock()
 	maps.DeleteFunc(farRouters, func(at hostedInstance, _ routersOfEpoch) bool { return at.system == system })
 	for d, timer := range standing {
 		if d.system == system {
@@ -112,7 +115,7 @@ func (d *closedDoor) SendUserMessage(me *actor.PID, envelope any) {
 	case isForDoor(call.Body):
 		process.Respond(call.From, nil, nil)
 	default:
-		refuse(me, call)
+		Refuse(me, call)
 	}
 }
 

@@ -1,4 +1,4 @@
-package active
+package doors
 
 import (
 	"context"
@@ -16,18 +16,18 @@ import (
 // A member that has ended sends nothing back, and a router's member may learn of that end late. So a member that stops tells the routers
 // of its closed doors itself, and waits for their answers.
 
-// A farewell asks a router to send nothing more to the activation of an epoch.
-type farewell struct{ epoch uint64 }
+// A Farewell asks a router to send nothing more to the activation of an epoch.
+type Farewell struct{ Epoch uint64 }
 
 const farewellName = "active.farewell"
 
 // Carried implements process.Carried.
-func (f farewell) Carried() (as string, body any) { return farewellName, wrapperspb.UInt64(f.epoch) }
+func (f Farewell) Carried() (as string, body any) { return farewellName, wrapperspb.UInt64(f.Epoch) }
 
 func init() {
 	process.CarryAs(farewellName, func(body any) any {
 		epoch, _ := body.(*wrapperspb.UInt64Value)
-		return farewell{epoch.GetValue()}
+		return Farewell{epoch.GetValue()}
 	})
 }
 
@@ -38,7 +38,7 @@ type hostedInstance struct {
 }
 
 // farRouters has the addresses of the other members whose routers have knocked at an instance's open door, with the epoch of that door.
-// It outlasts the door, which a restart replaces. It is guarded by doors.
+// It outlasts the door, which a restart replaces. It is guarded by registering.
 var farRouters = map[hostedInstance]routersOfEpoch{}
 
 type routersOfEpoch struct {
@@ -51,8 +51,8 @@ func noteRouter(at hostedInstance, epoch uint64, address string) {
 	if address == at.system.Address() {
 		return
 	}
-	doors.Lock()
-	defer doors.Unlock()
+	registering.Lock()
+	defer registering.Unlock()
 	if farRouters[at].addresses == nil || farRouters[at].epoch < epoch {
 		farRouters[at] = routersOfEpoch{epoch, map[string]bool{}}
 	}
@@ -60,23 +60,24 @@ func noteRouter(at hostedInstance, epoch uint64, address string) {
 }
 
 // farewellsOf returns a farewell for each router that may still send to a closed door of a member.
-func farewellsOf(system *actor.ActorSystem) map[*actor.PID]farewell {
-	doors.Lock()
-	defer doors.Unlock()
-	all := map[*actor.PID]farewell{}
+func farewellsOf(system *actor.ActorSystem) map[*actor.PID]Farewell {
+	registering.Lock()
+	defer registering.Unlock()
+	all := map[*actor.PID]Farewell{}
 	for d := range standing {
 		if known := farRouters[hostedInstance{system, d.instance}]; d.system == system && known.epoch == d.epoch {
 			for address := range known.addresses {
-				all[actor.NewPID(address, departure.RouterID(d.instance))] = farewell{d.epoch}
+				all[actor.NewPID(address, departure.RouterID(d.instance))] = Farewell{d.epoch}
 			}
 		}
 	}
 	return all
 }
 
-// sayFarewells asks each router twice. A link keeps its order: the first answer comes behind the router's last message, and the second
-// shows that this message is back.
-func sayFarewells(ctx context.Context, system *actor.ActorSystem, all map[*actor.PID]farewell) {
+// SayFarewells tells the routers that may still send to a closed door of a member, and reports whether there are any. It asks each
+// twice. A link keeps its order: the first answer comes behind the router's last message, and the second shows that this message is back.
+func SayFarewells(ctx context.Context, system *actor.ActorSystem) bool {
+	all := farewellsOf(system)
 	ctx, cancel := context.WithTimeout(ctx, process.DefaultTimeout)
 	defer cancel()
 	var calls sync.WaitGroup
@@ -95,24 +96,5 @@ func sayFarewells(ctx context.Context, system *actor.ActorSystem, all map[*actor
 		})
 	}
 	calls.Wait()
-}
-
-// takeFarewell answers a farewell, and reports whether a message is one.
-func (r *router) takeFarewell(envelope any) bool {
-	call, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request)
-	if !isCall {
-		return false
-	}
-	word, is := call.Body.(farewell)
-	if !is {
-		return false
-	}
-	r.mu.Lock()
-	if r.at.epoch == word.epoch {
-		r.hold(r.at)
-		r.open = location{}
-	}
-	r.mu.Unlock()
-	process.Respond(call.From, nil, nil)
-	return true
+	return len(all) > 0
 }

@@ -1,6 +1,6 @@
-// Package layout says where the data of entities lies in the dictionary, and which unit a key belongs to. Package dictstore describes all
-// keys. Members of all releases have to agree on everything here.
-package layout
+// Package entitylayout is not for users: it says where the data of entities lies in the dictionary, and which unit a key belongs to.
+// Package dictstore describes all keys. Members of all releases have to agree on everything here.
+package entitylayout
 
 import (
 	"slices"

@@ -1,4 +1,8 @@
-package active
+// Package doors is not for users: it has the address of each activation, to which the targets and routers of package active send.
+//
+// A door has the epoch in its name, is open while the role is held, and refuses what comes later. After a planned stop or a failure, a
+// closed door takes its place for a time, and sends the messages of routers back.
+package doors
 
 import (
 	"container/list"
@@ -24,9 +28,9 @@ func ID(instance string, epoch uint64) string {
 // A Role says whether it is held at this instant. *app.Context is one.
 type Role interface{ Active() bool }
 
-// A door is the process behind an ID. The mailbox of the instance has its messages. Open and Serve may come in either order, and the
+// A Door is the process behind an ID. The mailbox of the instance has its messages. Open and Serve may come in either order, and the
 // first one registers the door.
-type door struct {
+type Door struct {
 	target  atomic.Pointer[recipient] // nil until Open
 	handler atomic.Pointer[Handler]   // nil without Serve
 	isShut  atomic.Bool
@@ -47,19 +51,25 @@ type recipient struct {
 }
 
 var (
-	_    process.Handler = (*door)(nil)
-	_, _ process.Routed  = (*door)(nil), (*closedDoor)(nil)
+	_    process.Handler = (*Door)(nil)
+	_, _ process.Routed  = (*Door)(nil), (*closedDoor)(nil)
 )
 
-// doors is held while Open and Serve find or register a door, and while one that was never opened is removed.
-var doors sync.Mutex
+// registering is held while Open and Serve find or register a door, and while one that was never opened is removed.
+var registering sync.Mutex
+
+// WasOpened reports whether Open has come. Before that, only Serve has registered the door.
+func (d *Door) WasOpened() bool { return d.target.Load() != nil }
+
+// IsShut reports whether the door has been taken away.
+func (d *Door) IsShut() bool { return d.isShut.Load() }
 
 // doorOf returns the door that has an id, and registers one if there is none.
-func doorOf(system *actor.ActorSystem, id string) *door {
+func doorOf(system *actor.ActorSystem, id string) *Door {
 	proc, _ := system.ProcessRegistry.GetLocal(id)
-	d, exists := proc.(*door)
+	d, exists := proc.(*Door)
 	if !exists {
-		d = &door{}
+		d = &Door{}
 		d.replaced, _ = proc.(*closedDoor)
 		system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d) // also in place of a closedDoor
 	}
@@ -74,8 +84,8 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		return func() {}
 	}
 	id := ID(instance, epoch) // it takes less memory than its PID
-	doors.Lock()
-	defer doors.Unlock()
+	registering.Lock()
+	defer registering.Unlock()
 	target := &recipient{
 		role: role, to: to, proc: proc, calls: outcome.Counter{Board: process.Outcomes(system), Subject: outcome.Subject{Instance: instance}},
 		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
@@ -94,7 +104,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		closed := target.closed // a copy, which does not keep the instance in memory
 		switch {
 		case target.departure.IsClosed():
-			closed.stand(longestMove)
+			closed.stand(LongestMove)
 		case target.departure.Tree() != nil, target.departure.HasFailedToStart():
 			closed.stand(afterFailure)
 		default:
@@ -115,13 +125,13 @@ type Handler interface {
 // mailbox of the instance. The role may end at any moment, so h has to check it again before it acts.
 func Serve(system *actor.ActorSystem, instance string, epoch uint64, h Handler) (stop func()) {
 	id := ID(instance, epoch)
-	doors.Lock()
-	defer doors.Unlock()
+	registering.Lock()
+	defer registering.Unlock()
 	d := doorOf(system, id)
 	d.handler.Store(&h)
 	return func() {
-		doors.Lock()
-		defer doors.Unlock()
+		registering.Lock()
+		defer registering.Unlock()
 		if d.handler.CompareAndSwap(&h, nil) && d.target.Load() == nil {
 			system.ProcessRegistry.Remove(system.NewLocalPID(id))
 		}
@@ -129,15 +139,15 @@ func Serve(system *actor.ActorSystem, instance string, epoch uint64, h Handler) 
 }
 
 // HandleEncoded implements process.Handler.
-func (d *door) HandleEncoded(from process.From, req process.Encoded) bool {
+func (d *Door) HandleEncoded(from process.From, req process.Encoded) bool {
 	target, h := d.target.Load(), d.handler.Load()
 	return target != nil && h != nil && target.role.Active() && (*h).HandleEncoded(from, req)
 }
 
-var _, _ process.Counted = (*door)(nil), (*router)(nil)
+var _ process.Counted = (*Door)(nil)
 
 // TallyFor implements process.Counted. A Handler counts its calls itself.
-func (d *door) TallyFor(req any) *outcome.Tally {
+func (d *Door) TallyFor(req any) *outcome.Tally {
 	target := d.target.Load()
 	if isForDoor(req) || target == nil || d.handler.Load() != nil {
 		return nil
@@ -183,34 +193,35 @@ func (m *Message) Take() (msg any, ok bool) {
 // turnAway returns the message to its router in a planned stop or after a failed start. Otherwise it refuses the message.
 func (m *Message) turnAway() {
 	if !m.target.departure.SendsBack() || !m.target.closed.returns(m.envelope, m.stamp) {
-		refuse(m.door, actor.UnwrapEnvelopeMessage(m.envelope))
+		Refuse(m.door, actor.UnwrapEnvelopeMessage(m.envelope))
 	}
 }
 
-// Done says that the receiver has handled the message, or passed it on. Programs have no use for it.
+// Done says that the receiver has handled the message, or passed it on.
 func (m *Message) Done() { m.target.departure.Relayed() }
 
 // Envelope returns what was sent with its sender and its header.
 func (m *Message) Envelope() *actor.MessageEnvelope { return actor.WrapEnvelope(m.envelope) }
 
-func refuse(door *actor.PID, msg any) {
+// Refuse tells the caller that a door has not passed its call on. It ignores any other message.
+func Refuse(door *actor.PID, msg any) {
 	if call, is := msg.(*process.Request); is {
 		call.Refuse(door)
 	}
 }
 
 // SendUserMessage implements actor.Process.
-func (d *door) SendUserMessage(me *actor.PID, envelope any) { d.SendRouted(me, envelope, "", 0) }
+func (d *Door) SendUserMessage(me *actor.PID, envelope any) { d.SendRouted(me, envelope, "", 0) }
 
 // SendRouted implements process.Routed.
-func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
+func (d *Door) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
 	if target == nil && d.replaced != nil {
 		d.replaced.SendRouted(me, envelope, router, number)
 		return
 	}
-	if target == nil || isPoison(msg) {
-		refuse(me, msg)
+	if target == nil || IsPoison(msg) {
+		Refuse(me, msg)
 		return
 	}
 	if target.departure.SendsBack() { // the door may not be shut yet
@@ -221,7 +232,7 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		if k, is := call.Body.(knock); is {
 			noteRouter(hostedInstance{target.closed.system, target.closed.instance}, target.closed.epoch, k.from)
 		}
-		if report, is := call.Body.(futureReport); is && target.role.Active() {
+		if report, is := call.Body.(FutureReport); is && target.role.Active() {
 			report.addTo(d.TallyFor(nil))
 		}
 		process.Respond(call.From, nil, nil)
@@ -245,7 +256,7 @@ func (d *door) SendRouted(me *actor.PID, envelope any, router string, number uin
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.
-func (d *door) SendSystemMessage(_ *actor.PID, msg any) {
+func (d *Door) SendSystemMessage(_ *actor.PID, msg any) {
 	if _, stops := msg.(*actor.Stop); stops {
 		return
 	}
@@ -255,10 +266,10 @@ func (d *door) SendSystemMessage(_ *actor.PID, msg any) {
 }
 
 // Stop implements actor.Process. Nobody stops an application through its door.
-func (d *door) Stop(*actor.PID) {}
+func (d *Door) Stop(*actor.PID) {}
 
-// isPoison reports whether a message would stop the actor of an application, which only its controller may do.
-func isPoison(msg any) bool {
+// IsPoison reports whether a message would stop the actor of an application, which only its controller may do.
+func IsPoison(msg any) bool {
 	_, is := msg.(*actor.PoisonPill)
 	return is
 }
@@ -266,7 +277,7 @@ func isPoison(msg any) bool {
 // isForDoor reports whether a request passes between routers and doors, so that no instance sees it.
 func isForDoor(req any) bool {
 	switch req.(type) {
-	case knock, futureReport, farewell:
+	case knock, FutureReport, Farewell:
 		return true
 	}
 	return false
@@ -298,28 +309,29 @@ func init() {
 	process.RegisterError("gendac/active/closed", errClosed)
 }
 
-// A doorState is the result of a knock.
-type doorState uint8
+// A State is the result of a knock.
+type State uint8
 
+// The states of a door.
 const (
-	doorSilent doorState = iota
-	doorOpen
-	doorClosed
-	doorGone
+	Silent State = iota
+	Opened
+	Closed
+	Gone
 )
 
-// stands reports whether the door takes a router's messages, or sends them back.
-func (s doorState) stands() bool { return s == doorOpen || s == doorClosed }
+// Stands reports whether the door takes a router's messages, or sends them back.
+func (s State) Stands() bool { return s == Opened || s == Closed }
 
-// knockAt asks a door for its state.
-func knockAt(ctx context.Context, system *actor.ActorSystem, door *actor.PID) doorState {
+// Knock asks a door for its state.
+func Knock(ctx context.Context, system *actor.ActorSystem, door *actor.PID) State {
 	switch _, err := process.Call[any](ctx, system, door, knock{system.Address()}); {
 	case err == nil:
-		return doorOpen
+		return Opened
 	case errors.Is(err, errClosed):
-		return doorClosed
+		return Closed
 	case errors.Is(err, process.ErrNoProc):
-		return doorGone
+		return Gone
 	}
-	return doorSilent
+	return Silent
 }

@@ -1,4 +1,4 @@
-package active
+package doors
 
 import (
 	"container/list"
