@@ -228,7 +228,7 @@ func TestAStoreWaitsForTheUnitsThatUseTheDictionary(t *testing.T) {
 		actorstest.Sleep(time.Second)
 		s.says("a", "", "add x", "x")
 
-		// A member of an earlier release does not look at the group's store again.
+		// A write to the dictionary that has not looked at the group's store.
 		if _, err := s.member.Dict().Store(t.Context(), "entity/notes/state/b", []byte(`"y"`)); err != nil {
 			t.Error(err)
 		}

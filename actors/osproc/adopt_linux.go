@@ -14,46 +14,21 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
-
-// privateDir opens the directory of the doors. Whoever can write to it could pose as a guard.
-func privateDir(path string) (*os.File, error) {
-	dir, err := os.OpenFile(path, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
-	if err != nil {
-		return nil, err
-	}
-	var info syscall.Stat_t
-	if err = syscall.Fstat(int(dir.Fd()), &info); err == nil && (int(info.Uid) != os.Geteuid() || info.Mode&0o007 != 0) {
-		err = fmt.Errorf("%s belongs to another user, or is open to all", path)
-	}
-	if err != nil {
-		dir.Close()
-		return nil, err
-	}
-	return dir, nil
-}
-
-// checkPrivate fails if privateDir does.
-func checkPrivate(path string) error {
-	dir, err := privateDir(path)
-	if err != nil {
-		return err
-	}
-	return dir.Close()
-}
 
 // knock connects to the guard behind a door; nil if there is none.
 func knock(path string) (*net.UnixConn, error) {
 	if _, err := os.Lstat(path); err != nil {
 		return nil, nil
 	}
-	dir, err := privateDir(filepath.Dir(path))
+	dir, err := procguard.PrivateDir(filepath.Dir(path))
 	if err != nil {
 		return nil, err
 	}
 	defer dir.Close()
-	conn, err := net.DialUnix("unix", nil, inDir(dir, path))
+	conn, err := net.DialUnix("unix", nil, procguard.InDir(dir, path))
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) {
 		return nil, nil
 	}
@@ -79,18 +54,18 @@ func (c Config) visit(instance string) (guard *os.Process, detached bool) {
 	}
 	guard, _ = os.FindProcess(int(peer.Pid))
 	title, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", peer.Pid))
-	return guard, string(title) == detachedTitle+"\n"
+	return guard, string(title) == procguard.DetachedTitle+"\n"
 }
 
 // adopt takes over the guard that an earlier member has detached. It waits for one that is still stopping its command. If there is none, the
 // child is nil.
-func adopt(until context.Context, ctx *app.Context, cfg Config, become settings, env []string) (*child, legacy, error) {
+func adopt(until context.Context, ctx *app.Context, cfg Config, become procguard.Settings, env []string) (*child, procguard.Legacy, error) {
 	for {
 		conn, err := knock(cfg.doorway(ctx.Instance()).Path)
 		if err != nil {
-			return nil, legacy{}, fmt.Errorf("osproc: look for a detached %s: %w", cfg.name(), err)
+			return nil, procguard.Legacy{}, fmt.Errorf("osproc: look for a detached %s: %w", cfg.name(), err)
 		} else if conn == nil {
-			return nil, legacy{}, nil
+			return nil, procguard.Legacy{}, nil
 		}
 		c, told, err := claimGuard(until, conn, ctx, cfg, become, env)
 		if err == nil {
@@ -99,27 +74,27 @@ func adopt(until context.Context, ctx *app.Context, cfg Config, become settings,
 		_ = conn.Close()
 		select {
 		case <-until.Done():
-			return nil, legacy{}, fmt.Errorf("osproc: an earlier %s has not ended, and cannot be adopted: %w", cfg.name(), err)
+			return nil, procguard.Legacy{}, fmt.Errorf("osproc: an earlier %s has not ended, and cannot be adopted: %w", cfg.name(), err)
 		case <-time.After(askAgain / 10):
 		}
 	}
 }
 
-func claimGuard(until context.Context, conn *net.UnixConn, ctx *app.Context, cfg Config, become settings, env []string) (*child, legacy, error) {
-	var told legacy
+func claimGuard(until context.Context, conn *net.UnixConn, ctx *app.Context, cfg Config, become procguard.Settings, env []string) (*child, procguard.Legacy, error) {
+	var told procguard.Legacy
 	slot, ledger, at, err := tree.Offer() // not released after an error: the guard may have moved in
 	if err != nil {
 		return nil, told, err
 	}
 	inTime := context.AfterFunc(until, func() { _ = conn.Close() })
 	defer inTime()
-	if err := sendFiles(conn, ledger); err != nil {
+	if err := procguard.SendFiles(conn, ledger); err != nil {
 		return nil, told, err
 	}
-	if _, err := fmt.Fprintln(conn, encode(claim{Slot: at})); err != nil {
+	if _, err := fmt.Fprintln(conn, procguard.Encode(procguard.Claim{Slot: at})); err != nil {
 		return nil, told, err
 	}
-	outputs, err := receiveFiles(conn, 2)
+	outputs, err := procguard.ReceiveFiles(conn, 2)
 	if err != nil {
 		return nil, told, err
 	}
@@ -134,9 +109,9 @@ func claimGuard(until context.Context, conn *net.UnixConn, ctx *app.Context, cfg
 	if err != nil {
 		return nil, told, errors.Join(err, outputs[0].Close(), outputs[1].Close())
 	}
-	c := newChild(ctx, cfg, told.Around, become, told.file(become), env)
+	c := newChild(ctx, cfg, told.Around, become, fileOf(told, become), env)
 	c.guard, _ = os.FindProcess(told.Guard) // which never fails on Linux
-	c.slot, c.control, c.status, c.answers, c.owes = slot, conn, conn, answers, !told.Around.none()
+	c.slot, c.control, c.status, c.answers, c.owes = slot, conn, conn, answers, !told.Around.None()
 	c.pid.Store(int64(told.PID))
 	if told.Active {
 		c.promoted.Store(max(1, int64(time.Until(ctx.HeldUntil()))))
@@ -158,22 +133,22 @@ func (c *child) awaitAdopted() (killed bool, err error) {
 		return false, nil
 	default:
 	}
-	if !c.slot.Await(guardAnswer) {
+	if !c.slot.Await(procguard.AnswerWithin) {
 		_ = c.guard.Kill()
 		c.slot.Await(killGrace)
 	}
-	if !c.outcome.over {
+	if !c.outcome.Over {
 		return true, errors.New("its guard was killed")
 	}
 	return false, nil
 }
 
-// open has the guard listen at its door. With verbMaintain it also drops its deadline.
-func (c *child) open(how verb, way doorway) error {
+// open has the guard listen at its door. With VerbMaintain it also drops its deadline.
+func (c *child) open(how procguard.Verb, way procguard.Doorway) error {
 	err := os.MkdirAll(filepath.Dir(way.Path), 0o700)
 	if err == nil {
-		if err = checkPrivate(filepath.Dir(way.Path)); err == nil {
-			return c.call(request{Verb: how, Door: &way})
+		if err = procguard.CheckPrivate(filepath.Dir(way.Path)); err == nil {
+			return c.call(procguard.Request{Verb: how, Door: &way})
 		}
 	}
 	return fmt.Errorf("osproc: the socket of a guard: %w", err)
@@ -183,17 +158,17 @@ func (c *child) open(how verb, way doorway) error {
 func (c *child) resume(ctx *app.Context) error {
 	c.stopRenewing()
 	if ctx.Role() != app.Active {
-		return c.call(request{Verb: verbResume, Until: lineUntil + " 0"})
+		return c.call(procguard.Request{Verb: procguard.VerbResume, Until: procguard.LineUntil + " 0"})
 	}
-	line, ok := c.around.deadline(ctx.NoticeSuspend, ctx.HeldUntil, 0)
+	line, ok := deadline(c.around, ctx.NoticeSuspend, ctx.HeldUntil, 0)
 	if !ok { // nobody else is active yet, so there is time to demote
-		now := sinceBoot()
-		if line = fmt.Sprint(lineUntil, " ", now); c.around.Roles {
+		now := procguard.SinceBoot()
+		if line = fmt.Sprint(procguard.LineUntil, " ", now); c.around.Roles {
 			line += fmt.Sprint(" ", now+c.stopTimeout.Nanoseconds())
 		}
 	}
 	c.delegateProof(ctx)
-	err := c.call(request{Verb: verbResume, Until: line})
+	err := c.call(procguard.Request{Verb: procguard.VerbResume, Until: line})
 	if err == nil && (!c.around.Roles || c.mayBeActive()) {
 		c.owe(ctx)
 	}

@@ -7,17 +7,18 @@ import (
 	"path/filepath"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // A configFile has the configuration of a process that reads it again on a signal. It is alone in its directory. Only the process's user
 // can read it.
 type configFile struct {
 	dir   string
-	owner *identity // nil: the member's user
+	owner *procguard.Identity // nil: the member's user
 }
 
 // newConfigFile writes one if the process reads it.
-func (c Config) newConfigFile(ctx *app.Context, become settings) (*configFile, error) {
+func (c Config) newConfigFile(ctx *app.Context, become procguard.Settings) (*configFile, error) {
 	if c.ReloadSignal == "" {
 		return nil, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // reload has the command read its configuration again once that is written. A signal that the command does not handle would end it, and
@@ -21,7 +22,7 @@ func (c *child) reload(name string, write func() error) error {
 	if err := write(); err != nil {
 		return err
 	}
-	return c.tell(fmt.Sprintf("%s %d", lineSignal, int(number)))
+	return c.tell(fmt.Sprintf("%s %d", procguard.LineSignal, int(number)))
 }
 
 // handles says whether a process has a handler for a signal.
@@ -34,17 +35,4 @@ func handles(pid int64, signal unix.Signal) bool {
 	caught, _, _ = strings.Cut(caught, "\n")
 	mask, err := strconv.ParseUint(caught, 16, 64)
 	return err == nil && mask&(1<<(signal-1)) != 0
-}
-
-// keepConfig keeps the directory of a configuration while its command runs, also from who clears away old temporary files: systemd-tmpfiles
-// leaves a locked directory alone. The function that it returns removes it, also if the member has died.
-func keepConfig(dir string) (remove func()) {
-	open, err := os.Open(dir)
-	if err == nil {
-		_ = unix.Flock(int(open.Fd()), unix.LOCK_SH)
-	}
-	return func() {
-		_ = os.RemoveAll(dir)
-		open.Close()
-	}
 }

@@ -18,14 +18,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 const (
-	guardAnswer = 5 * time.Second         // how long the guard may take to start the command
 	killGrace   = 500 * time.Millisecond  // how long a killed group may take to be gone
 	sweepWithin = 1300 * time.Millisecond // and then its guard and descendants; together they stay within the 2 s that a stop has for the kill
-	readOn      = 250 * time.Millisecond  // how long output is read on after the end
 )
 
 // A child is a running guard and its command.
@@ -37,9 +36,9 @@ type child struct {
 	stopTimeout time.Duration
 	renewal     atomic.Pointer[func()] // ends the renewals; nil: there are none
 	talk        talk
-	promoted    atomic.Int64  // with roles: what was left of the lease at the promotion; zero: it is a standby
-	parted      chan struct{} // closed when it has been detached
-	complaint   last          // the end of its standard error
+	promoted    atomic.Int64   // with roles: what was left of the lease at the promotion; zero: it is a standby
+	parted      chan struct{}  // closed when it has been detached
+	complaint   procguard.Last // the end of its standard error
 	logging     sync.WaitGroup
 	pid         atomic.Int64 // of the command, and of its group; zero before it has started
 	reserve     atomic.Int64 // how long before the lease's end the guard begins to take things down, at least
@@ -51,17 +50,17 @@ type child struct {
 	once        sync.Once
 	signal      syscall.Signal              // asks the command to end
 	ask         func(context.Context) error // does so in another way; nil: only the signal does
-	around      around
-	hooks       hooks
-	again       func(context.Context, around) *exec.Cmd // another guard of the same command
-	status      pipe                                    // where the guard answers
-	owes        bool                                    // it has something to do in the end
-	answers     *bufio.Reader                           // of status
-	left        error                                   // what could not be done in the end; set before ended is closed
-	outcome     outcome                                 // likewise
-	slot        *tree.Slot                              // of the guard
-	retries     bool                                    // stop has been called before
-	askFailed   bool                                    // stop.command has failed
+	around      procguard.Around
+	hooks       procguard.Hooks
+	again       func(context.Context, procguard.Around) *exec.Cmd // another guard of the same command
+	status      pipe                                              // where the guard answers
+	owes        bool                                              // it has something to do in the end
+	answers     *bufio.Reader                                     // of status
+	left        error                                             // what could not be done in the end; set before ended is closed
+	outcome     procguard.Outcome                                 // likewise
+	slot        *tree.Slot                                        // of the guard
+	retries     bool                                              // stop has been called before
+	askFailed   bool                                              // stop.command has failed
 }
 
 // A pipe is that, or the socket of a guard that was adopted.
@@ -70,19 +69,19 @@ type pipe interface {
 	SetReadDeadline(time.Time) error
 }
 
-func newChild(ctx *app.Context, cfg Config, does around, become settings, file *configFile, env []string) *child {
+func newChild(ctx *app.Context, cfg Config, does procguard.Around, become procguard.Settings, file *configFile, env []string) *child {
 	c := &child{
 		name: cfg.name(), around: does, signal: unix.SIGTERM, stopTimeout: cfg.stopTimeout(ctx), talk: newTalk(),
 		ended: make(chan struct{}), stopped: make(chan struct{}), told: make(chan struct{}), parted: make(chan struct{}),
 	}
 	c.entry.Store(ctx)
-	c.again = func(ctx context.Context, does around) *exec.Cmd {
+	c.again = func(ctx context.Context, does procguard.Around) *exec.Cmd {
 		return cfg.guard(ctx, cfg.Command, become, file, does, env)
 	}
 	if name := cfg.Stop.Signal; name != "" {
 		c.signal = unix.SignalNum("SIG" + name)
 	}
-	c.hooks = hooks{
+	c.hooks = procguard.Hooks{
 		Promote: cfg.Promote, Demote: cfg.Demote, Follow: cfg.Follow, Probe: cfg.Probe, Stop: cfg.Stop.Command,
 		Signal: int(c.signal), StopWithin: c.stopTimeout, ProbeWithin: cfg.probeTimeout(), NeedsProof: !cfg.TrustHooks, Signs: cfg.signs(),
 	}
@@ -94,12 +93,12 @@ func newChild(ctx *app.Context, cfg Config, does around, become settings, file *
 
 // launch starts the command under a guard. The command runs when launch returns no error. With an error it returns a child if that has
 // yet to be stopped.
-func launch(ctx *app.Context, cfg Config, become settings, file *configFile, env []string) (*child, error) {
+func launch(ctx *app.Context, cfg Config, become procguard.Settings, file *configFile, env []string) (*child, error) {
 	if err := cfg.checkSignals(); err != nil {
 		return nil, err
 	}
 	does := cfg.around(ctx)
-	if _, err := does.firstDeadline(ctx); err != nil {
+	if _, err := firstDeadline(does, ctx); err != nil {
 		return nil, err
 	}
 	tree.Forgive(debtKey(ctx))
@@ -153,22 +152,22 @@ func (c *child) logStart(log *slog.Logger, cfg Config) {
 }
 
 // guard is what runs a command under a guard until ctx ends.
-func (c Config) guard(ctx context.Context, command []string, become settings, file *configFile, does around, env []string) *exec.Cmd {
+func (c Config) guard(ctx context.Context, command []string, become procguard.Settings, file *configFile, does procguard.Around, env []string) *exec.Cmd {
 	if len(c.Guard) == 0 {
-		c.Guard = []string{selfExe, argEarly}
+		c.Guard = []string{procguard.SelfExe, procguard.ArgEarly}
 	}
 	argv := slices.Clone(c.Guard[1:])
-	if !become.none() {
-		argv = append(argv, argAs, become.String())
+	if !become.None() {
+		argv = append(argv, procguard.ArgAs, become.String())
 	}
 	if file != nil {
-		argv = append(argv, argConfig, file.dir)
+		argv = append(argv, procguard.ArgConfig, file.dir)
 	}
-	if !does.none() {
-		argv = append(argv, argAround, does.String())
+	if !does.None() {
+		argv = append(argv, procguard.ArgAround, does.String())
 	}
 	cmd := exec.CommandContext(ctx, c.Guard[0], append(append(argv, "--"), command...)...)
-	cmd.Args[0], cmd.Dir, cmd.Env = guardTitle, c.Dir, env
+	cmd.Args[0], cmd.Dir, cmd.Env = procguard.Title, c.Dir, env
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a signal to the member's group is not for the guard
 	return cmd
 }
@@ -208,18 +207,18 @@ func (c *child) spawn() (outputs []*os.File, err error) {
 // begin waits until the guard is up, lets the command start and reads what became of it.
 func (c *child) begin(ctx *app.Context) error {
 	status := c.status
-	_ = status.SetReadDeadline(time.Now().Add(guardAnswer))
+	_ = status.SetReadDeadline(time.Now().Add(procguard.AnswerWithin))
 	switch line, err := c.answers.ReadString('\n'); {
 	case err != nil:
 		return fmt.Errorf("osproc: guard of %s did not get ready: %w", c.name, err)
 	case line != "ready\n":
 		return fmt.Errorf("osproc: guard of %s answered %q, want ready: is Guard right?", c.name, line)
 	}
-	limit, err := c.around.firstDeadline(ctx) // now, because a guard takes some milliseconds to start
+	limit, err := firstDeadline(c.around, ctx) // now, because a guard takes some milliseconds to start
 	if err != nil {
 		return err
 	}
-	c.owes = !c.around.none() // from here on there may be something to take down
+	c.owes = !c.around.None() // from here on there may be something to take down
 	leased := ctx.Role() == app.Active && !c.around.Roles
 	if leased {
 		c.owe(ctx)
@@ -272,18 +271,18 @@ func (c *child) wait() {
 		c.killGroup()
 	}
 	<-c.told
-	_ = c.status.SetReadDeadline(time.Now().Add(guardAnswer))
+	_ = c.status.SetReadDeadline(time.Now().Add(procguard.AnswerWithin))
 	<-c.talk.over
 	c.status.Close()
-	c.left = c.cleanUp(c.owes && !c.outcome.over)
+	c.left = c.cleanUp(c.owes && !c.outcome.Over)
 	if c.left != nil {
 		c.entry.Load().Logger().Error("what the process has set up may still be there", slog.String("command", c.name), slog.Any("err", c.left))
 	}
 	close(c.ended)
 	status := exitedWell
 	switch {
-	case c.outcome.why != "":
-		status = c.outcome.why
+	case c.outcome.Why != "":
+		status = c.outcome.Why
 	case err != nil:
 		status = err.Error()
 	}
@@ -325,7 +324,7 @@ func (c *child) stop(timeout time.Duration) error {
 	select {
 	case <-c.ended:
 		if c.retries {
-			return c.cleanUp(c.outcome.left != nil)
+			return c.cleanUp(c.outcome.Left != nil)
 		}
 	default:
 	}
@@ -333,7 +332,7 @@ func (c *child) stop(timeout time.Duration) error {
 	c.once.Do(func() { close(c.stopped) })
 	number, began := int(c.signal), time.Now()
 	if c.ask != nil {
-		_ = c.tell(fmt.Sprintf("%s 0", lineTerm))
+		_ = c.tell(fmt.Sprintf("%s 0", procguard.LineTerm))
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		if c.ask(ctx) == nil { // else the signal is what is left
 			number = 0
@@ -347,7 +346,7 @@ func (c *child) stop(timeout time.Duration) error {
 	for _, try := range []struct {
 		line string
 		wait time.Duration
-	}{{fmt.Sprintf("%s %d", lineTerm, number), timeout}, {lineKill, killGrace + inTheEnd}} {
+	}{{fmt.Sprintf("%s %d", procguard.LineTerm, number), timeout}, {procguard.LineKill, killGrace + inTheEnd}} {
 		_ = c.tell(try.line) // fails when the guard has ended already
 		select {
 		case <-c.ended:

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // Start runs the process in role active, and with RunStandby or roles also as a standby. It returns once the process exists, or is ready if it
@@ -73,7 +74,7 @@ func (a *application) launch(ctx *app.Context, s app.Start) (app.Found, error) {
 	if a.cfg.hasRoles() {
 		err = a.running.enter(ctx, roleEnvironment(ctx, e.start))
 		if err == nil && a.cfg.StateDir != "" {
-			err = a.running.open(verbListen, a.cfg.doorway(ctx.Instance()))
+			err = a.running.open(procguard.VerbListen, a.cfg.doorway(ctx.Instance()))
 		}
 	}
 	var found app.Found

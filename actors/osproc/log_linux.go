@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // logOutput logs what comes through the pipes of stdout and stderr, after what was written to them before.
@@ -33,7 +34,7 @@ func (c *child) log(before []byte, r *os.File, log *slog.Logger, keep func(line 
 	go func() {
 		select {
 		case <-c.ended:
-			_ = r.SetReadDeadline(time.Now().Add(readOn))
+			_ = r.SetReadDeadline(time.Now().Add(procguard.ReadOn))
 		case <-c.parted:
 			_ = r.SetReadDeadline(time.Now())
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // detachWithin is how long Detach waits for the guard to notice.
@@ -22,7 +23,7 @@ var _ app.Maintainer = (*application)(nil)
 
 // doorway is where the guard of an instance listens. Its definition covers what only a new process can change. Members of different versions
 // compare it, so what is not set must leave no trace.
-func (c Config) doorway(instance string) doorway {
+func (c Config) doorway(instance string) procguard.Doorway {
 	if c.LaunchEnv != nil {
 		c.Env = c.LaunchEnv
 	}
@@ -39,7 +40,7 @@ func (c Config) doorway(instance string) doorway {
 		panic(err) // texts and numbers only
 	}
 	name := sha256.Sum256([]byte(instance))
-	return doorway{Path: filepath.Join(c.StateDir, fmt.Sprintf("%x", name[:16])), Definition: fmt.Sprintf("%x", sha256.Sum256(text))}
+	return procguard.Doorway{Path: filepath.Join(c.StateDir, fmt.Sprintf("%x", name[:16])), Definition: fmt.Sprintf("%x", sha256.Sum256(text))}
 }
 
 // Maintain has the guard drop its deadline and outlive the member, or has the lease guard the process again.
@@ -61,7 +62,7 @@ func (a *application) maintain(ctx *app.Context) error {
 		return &ConfigError{"StateDir", "is empty: the next member could not find the process"}
 	}
 	a.running.settle() // nobody stops it if this member dies
-	return a.running.open(verbMaintain, a.cfg.doorway(ctx.Instance()))
+	return a.running.open(procguard.VerbMaintain, a.cfg.doorway(ctx.Instance()))
 }
 
 // Detach leaves the process and its address to the guard, until the next Start of this instance adopts them.
@@ -83,7 +84,7 @@ func (a *application) Detach(ctx *app.Context) error {
 }
 
 // claim takes over what an earlier member has left of this instance, once. It sets a.running if there is anything.
-func (a *application) claim(until context.Context, ctx *app.Context, s app.Start) (told legacy, fits bool, err error) {
+func (a *application) claim(until context.Context, ctx *app.Context, s app.Start) (told procguard.Legacy, fits bool, err error) {
 	if a.claimed || a.cfg.StateDir == "" {
 		return told, false, nil
 	}
@@ -99,7 +100,7 @@ func (a *application) claim(until context.Context, ctx *app.Context, s app.Start
 	if a.claimed = err == nil; c == nil {
 		return told, false, err
 	}
-	a.running, a.secrets, a.file, a.config = c, secrets, told.file(become), app.Config(told.Config)
+	a.running, a.secrets, a.file, a.config = c, secrets, fileOf(told, become), app.Config(told.Config)
 	a.sockets = a.cfg.watchAdoptedSockets(ctx)
 	a.sockets.started(c)
 	if a.file != nil {
@@ -129,7 +130,8 @@ func (a *application) inherit(ctx *app.Context, s app.Start) (found app.Found, e
 	return found, nil
 }
 
-func (l legacy) file(become settings) *configFile {
+// fileOf returns the configuration file of an adopted process; nil if it has none.
+func fileOf(l procguard.Legacy, become procguard.Settings) *configFile {
 	if l.ConfigDir == "" {
 		return nil
 	}

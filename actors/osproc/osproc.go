@@ -24,7 +24,8 @@
 // prolong them.
 //
 // The guard shows itself as osproc-guard, so that a signal to every process of the member's name (pkill) does not end both.
-// If the guard is killed, the kernel kills the command, and the member kills its descendants; if the member is dead or paused, Sweep does.
+// If the guard is killed, the kernel kills the command, and the member kills its descendants; if the member is dead or paused,
+// the process of package cluster/guard does.
 // They are found by their cgroup, if the member may create cgroups v2 below its own and GENDAC_CGROUP is not "off", and otherwise by a mark
 // that they inherit.
 //
@@ -38,21 +39,22 @@
 package osproc
 
 import (
-	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // ErrUnsupported is returned by Start where no guard exists.
-var ErrUnsupported = errors.New("osproc: OS processes as applications need Linux")
+var ErrUnsupported = procguard.ErrUnsupported
 
 // CannotStartStatus is the exit status by which Config.OnStart says that it has set nothing up, and that another attempt would fail too.
-// It is EX_CONFIG of sysexits.h.
-const CannotStartStatus = 78
+// It is 78, EX_CONFIG of sysexits.h.
+const CannotStartStatus = procguard.CannotStartStatus
 
 // A ConfigError is a Config that cannot run.
 type ConfigError struct{ Field, Problem string }
@@ -69,7 +71,7 @@ type Config struct {
 	Umask       *int              // nil is the member's
 	Limits      Limits            // zero is the member's
 	StopTimeout time.Duration     // from SIGTERM to SIGKILL; default 5 s, and at most 4/5 of the controller's own
-	Guard       []string          // command line of a program that calls GuardMain with the arguments that follow; empty: this program, before main
+	Guard       []string          // command line that starts a guard, such as the path of gendac and "guard"; empty: this program, before main
 	RunStandby  bool              // also run as a standby, with GENDAC_ROLE=standby; a promotion restarts the process
 	Outputs     *Outputs          // keeps the latest output for "gendac logs"; nil: output is only logged
 	Check       *Check            // the health check; nil: only an exit is noticed
@@ -114,7 +116,7 @@ type Config struct {
 	TrustHooks bool
 	// Survived is told when a service without a Probe seems to have outlived its process. It must not block; nil: that is only logged.
 	Survived func(Survivor) `json:"-"`
-	// StateDir is a directory that only this member and its later processes use, for the sockets of guards and for Survivors.
+	// StateDir is a directory that only this member and its later processes use, for the sockets of guards and for finding a Survivor.
 	// It is made when it is needed. Empty: no process can be detached.
 	StateDir string
 }
@@ -127,8 +129,18 @@ func (c Config) name() string {
 	if len(c.Command) == 0 {
 		return "no command"
 	}
-	return nameOf(c.Command)
+	return procguard.NameOf(c.Command)
 }
+
+// A VIP is an address that moves with the active instance, for clients that know one address.
+type VIP struct {
+	Address   netip.Prefix `json:"address"`
+	Interface string       `json:"interface,omitempty"` // empty: the one whose network the address belongs to
+}
+
+// A Survivor is the sign that a service without a probe has outlived its command: the socket behind the address of its Check or Ready still
+// listens. Its field Instance names the instance, and its methods Addr and Listens say where the socket listens, and whether it still does.
+type Survivor = procguard.Survivor
 
 // A Stop says how a process is asked to end.
 type Stop struct {
@@ -223,20 +235,20 @@ func (c Config) timeouts(bound time.Duration, cleanup bool) (process, hook time.
 func (c Config) stopTimeout(ctx *app.Context) time.Duration {
 	does := c.around(ctx)
 	does.Order = nil // which takes none of the controller's time
-	process, _ := c.timeouts(ctx.StopTimeout(), !does.none())
+	process, _ := c.timeouts(ctx.StopTimeout(), !does.None())
 	return process
 }
 
 // around is what the guard does beside running the command.
-func (c Config) around(ctx *app.Context) around {
-	a := around{Start: c.OnStart, Stop: c.OnStop, Lost: c.OnLost, Roles: c.hasRoles()}
+func (c Config) around(ctx *app.Context) procguard.Around {
+	a := procguard.Around{Start: c.OnStart, Stop: c.OnStop, Lost: c.OnLost, Roles: c.hasRoles()}
 	if ctx.Role() == app.Active || a.Roles {
-		a.VIP = c.VIP
+		a.VIP = (*procguard.VIP)(c.VIP)
 		if o := ctx.Order(); o.Rank > 0 {
-			a.Order = &order{o, ctx.Member() + " " + path.Dir(ctx.Instance())}
+			a.Order = &procguard.Order{Order: o, Unit: ctx.Member() + " " + path.Dir(ctx.Instance())}
 		}
 	}
-	if !a.none() {
+	if !a.None() {
 		_, hook := c.timeouts(ctx.StopTimeout(), true)
 		a.Within, a.Lease = hook.Nanoseconds(), max(time.Until(ctx.HeldUntil()), 0).Nanoseconds()
 	}

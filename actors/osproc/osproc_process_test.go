@@ -22,6 +22,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 )
@@ -30,7 +31,7 @@ import (
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "guard":
-		os.Exit(osproc.GuardMain(os.Args[2:], os.Stdin))
+		os.Exit(procguard.Main(os.Args[2:], os.Stdin))
 	case len(os.Args) > 2 && os.Args[1] == "member":
 		runMember(os.Args[2])
 	}
@@ -60,7 +61,7 @@ func runMember(text string) {
 	var m member
 	rig.Must(0, json.Unmarshal([]byte(text), &m))
 	if m.Ledger {
-		fmt.Println(rig.Must(osproc.Ledger()).Fd())
+		fmt.Println(rig.Must(procguard.Ledger()).Fd())
 	}
 	var l lease.Lease
 	renew := func() lease.Term { return l.Extend(time.Now(), time.Now().Add(m.Lease)) }

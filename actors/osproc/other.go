@@ -4,55 +4,28 @@ package osproc
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
-
-// GuardMain reports that there is no guard here and returns 2.
-func GuardMain([]string, io.Reader) int {
-	fmt.Fprintln(os.Stderr, ErrUnsupported)
-	return 2
-}
-
-// Ledger returns ErrUnsupported.
-func Ledger() (*os.File, error) { return nil, ErrUnsupported }
-
-// Releasing returns false.
-func Releasing(*os.File) bool { return false }
-
-// Sweep returns false.
-func Sweep(*os.File, time.Time) bool { return false }
-
-// PendingStops returns nil.
-func PendingStops(*os.File) []PendingStop { return nil }
-
-// FailedStops returns nil.
-func FailedStops(*os.File) []PendingStop { return nil }
-
-// Await returns ErrUnsupported.
-func (PendingStop) Await() error { return ErrUnsupported }
-
-// Retry returns ErrUnsupported.
-func (PendingStop) Retry() error { return ErrUnsupported }
-
-type debt struct{}
 
 type child struct{}
 
-func launch(*app.Context, Config, settings, *configFile, []string) (*child, error) {
+func launch(*app.Context, Config, procguard.Settings, *configFile, []string) (*child, error) {
 	return nil, ErrUnsupported
 }
 
-func (Config) run(context.Context, []string, settings, []string) error { return ErrUnsupported }
+func (Config) run(context.Context, []string, procguard.Settings, []string) error {
+	return ErrUnsupported
+}
 
 func (*child) reload(string, func() error) error { return ErrUnsupported }
 
-func (*child) signs() *signs { return &signs{} }
+func (*child) signs() *procguard.Signs { return &procguard.Signs{} }
 
 func (*child) guardPID() int { return 0 }
 
@@ -60,26 +33,24 @@ func (*child) gone() <-chan struct{} { return nil }
 
 func (*child) stop(time.Duration) error { return ErrUnsupported }
 
-func (Config) runTo(context.Context, []string, settings, []string, io.Writer) error {
+func (Config) runTo(context.Context, []string, procguard.Settings, []string, io.Writer) error {
 	return ErrUnsupported
 }
 
-func checkPrivate(string) error { return ErrUnsupported }
-
 func (Config) visit(string) (*os.Process, bool) { return nil, false }
 
-func adopt(context.Context, *app.Context, Config, settings, []string) (*child, legacy, error) {
-	return nil, legacy{}, nil
+func adopt(context.Context, *app.Context, Config, procguard.Settings, []string) (*child, procguard.Legacy, error) {
+	return nil, procguard.Legacy{}, nil
 }
 
-func (*child) send(request) func(context.Context) (string, error) {
+func (*child) send(procguard.Request) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) { return "", ErrUnsupported }
 }
 
 func (*child) enter(*app.Context, []string) error                    { return ErrUnsupported }
 func (*child) promote(context.Context, *app.Context, []string) error { return ErrUnsupported }
 func (*child) demote(bool) error                                     { return ErrUnsupported }
-func (*child) open(verb, doorway) error                              { return ErrUnsupported }
+func (*child) open(procguard.Verb, procguard.Doorway) error          { return ErrUnsupported }
 func (*child) resume(*app.Context) error                             { return ErrUnsupported }
 func (*child) explain(err error) error                               { return err }
 func (*child) mayBeActive() bool                                     { return false }

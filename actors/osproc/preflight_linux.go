@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/gendac/gendac/actors/osproc/internal/vip"
+	"github.com/gendac/gendac/actors/internal/vip"
 )
 
 // canHold says why the guard could not take the address. With prepared, another application may bring the interface up.

@@ -6,20 +6,17 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
-
-// reserveShare is the part of each renewal that is kept for taking things down: one in so many. A larger part would end the process while the
-// members still elect the next leader.
-const reserveShare = 10
 
 var errNoLease = errors.New("osproc: the lease has ended: nothing was started")
 
 // firstDeadline is the line that lets the command start: no deadline for a standby, the end of the lease for an active.
-func (a around) firstDeadline(ctx *app.Context) (string, error) {
+func firstDeadline(a procguard.Around, ctx *app.Context) (string, error) {
 	if ctx.Role() == app.Standby || a.Roles {
-		return lineUntil + " 0", nil
+		return procguard.LineUntil + " 0", nil
 	}
-	line, ok := a.deadline(ctx.NoticeSuspend, ctx.ActiveUntil, 0)
+	line, ok := deadline(a, ctx.NoticeSuspend, ctx.ActiveUntil, 0)
 	if !ok {
 		return "", errNoLease
 	}
@@ -29,8 +26,8 @@ func (a around) firstDeadline(ctx *app.Context) (string, error) {
 // deadline asks for the end of the lease after it has read the clock, so that a pause or a suspend in between shortens it.
 // A suspend from before ends the lease. If the guard has something to do in the end, it gets a quarter of what is left for that,
 // and at least the reserve.
-func (a around) deadline(noticeSuspend func(), until func() time.Time, reserve time.Duration) (string, bool) {
-	now := sinceBoot()
+func deadline(a procguard.Around, noticeSuspend func(), until func() time.Time, reserve time.Duration) (string, bool) {
+	now := procguard.SinceBoot()
 	noticeSuspend()
 	end := until()
 	if end.IsZero() {
@@ -38,10 +35,10 @@ func (a around) deadline(noticeSuspend func(), until func() time.Time, reserve t
 	}
 	whole := time.Until(end)
 	left := whole
-	if !a.none() {
+	if !a.None() {
 		left -= max(left/4, reserve)
 	}
-	line := fmt.Sprintf("%s %d", lineUntil, now+left.Nanoseconds())
+	line := fmt.Sprintf("%s %d", procguard.LineUntil, now+left.Nanoseconds())
 	if a.Roles {
 		if len(a.Lost)+len(a.Stop) > 0 { // which follows the kill
 			whole -= (whole - left) / 2
@@ -77,13 +74,13 @@ func (c *child) renew(ctx *app.Context, quit <-chan struct{}) {
 	var known time.Time
 	for {
 		until := ctx.HeldUntil()
-		if until.After(known) && !c.around.none() {
+		if until.After(known) && !c.around.None() {
 			known = until
-			c.reserve.Store(int64(time.Until(until) / reserveShare))
+			c.reserve.Store(int64(time.Until(until) / procguard.ReserveShare))
 		}
 		reserve := time.Duration(c.reserve.Load())
 		held := func() time.Time { until = ctx.HeldUntil(); return until }
-		if line, ok := c.around.deadline(ctx.NoticeSuspend, held, reserve); !ok || c.tell(line) != nil {
+		if line, ok := deadline(c.around, ctx.NoticeSuspend, held, reserve); !ok || c.tell(line) != nil {
 			return // the guard ends it at the deadline it has
 		}
 		select {

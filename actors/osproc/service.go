@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 const (
@@ -49,7 +50,7 @@ func (s *service) Follow(ctx *app.Context, active app.Peer) error {
 	at := siteOf(ctx)
 	at.Active, at.Epoch = active, max(at.Epoch, active.Epoch)
 	for try := 1; ; try++ {
-		_, err := s.running.send(request{Verb: verbFollow, Env: append(siteEnvironment(at), "GENDAC_ROLE=standby")})(ctx)
+		_, err := s.running.send(procguard.Request{Verb: procguard.VerbFollow, Env: append(siteEnvironment(at), "GENDAC_ROLE=standby")})(ctx)
 		if err == nil || ctx.Err() != nil || try == followTries {
 			return err
 		}
@@ -132,11 +133,11 @@ func (c Config) promote(until context.Context, ctx *app.Context, process *child,
 
 // probe has the guard run the probe, which is quicker than a guard of its own.
 func (c *child) probe(ctx context.Context) (app.Found, error) {
-	out, err := c.send(request{Verb: verbProbe})(ctx)
+	out, err := c.send(procguard.Request{Verb: procguard.VerbProbe})(ctx)
 	if err != nil {
 		return "", err
 	}
-	found, err := parseProbe(out)
+	found, err := procguard.ParseProbe(out)
 	return found.Role, err
 }
 

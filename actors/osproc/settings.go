@@ -2,7 +2,6 @@ package osproc
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -12,36 +11,12 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
-// settings are what the command's process takes on before it becomes the command. They travel as an argument of the guard.
-type settings struct {
-	User   *identity `json:"user,omitempty"`
-	Umask  *int      `json:"umask,omitempty"`
-	Limits Limits    `json:"limits"`
-}
-
-type identity struct {
-	UID    int   `json:"uid"`
-	GID    int   `json:"gid"`
-	Groups []int `json:"groups"`
-
-	name, home string
-}
-
-func (s settings) none() bool { return s.User == nil && s.Umask == nil && s.Limits == Limits{} }
-
-func (s settings) String() string {
-	text, err := json.Marshal(s)
-	if err != nil {
-		panic(err) // numbers only
-	}
-	return string(text)
-}
-
 // settings looks the user up now: who that is may have changed since the last start.
-func (c Config) settings() (settings, error) {
-	s := settings{Umask: c.Umask, Limits: c.Limits}
+func (c Config) settings() (procguard.Settings, error) {
+	s := procguard.Settings{Umask: c.Umask, Limits: procguard.Limits(c.Limits)}
 	if c.User == "" {
 		return s, nil
 	}
@@ -58,7 +33,7 @@ func (c Config) settings() (settings, error) {
 	if err != nil {
 		return s, &ConfigError{"User", fmt.Sprintf("%q: its groups: %v", c.User, err)}
 	}
-	who := &identity{name: found.Username, home: found.HomeDir}
+	who := &procguard.Identity{Name: found.Username, Home: found.HomeDir}
 	for _, id := range append([]string{found.Uid, found.Gid}, groups...) {
 		n, err := strconv.Atoi(id)
 		if err != nil {
@@ -76,7 +51,7 @@ func (c Config) settings() (settings, error) {
 var inherited = []string{"PATH", "HOME", "TZ", "LANG"}
 
 // environment is what the command finds: what it inherits, who it is, what was given, why it runs. Later ones win.
-func (c Config) environment(e entry, become settings) []string {
+func (c Config) environment(e entry, become procguard.Settings) []string {
 	env := c.givenEnvironment(become, e.secrets)
 	if e.file != nil {
 		env = append(env, "GENDAC_CONFIG_FILE="+e.file.path())
@@ -89,7 +64,7 @@ func (c Config) environment(e entry, become settings) []string {
 	return append(env, startEnvironment(e.start)...)
 }
 
-func (c Config) givenEnvironment(become settings, secrets []string) []string {
+func (c Config) givenEnvironment(become procguard.Settings, secrets []string) []string {
 	var env []string
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); c.inherits(name) {
@@ -97,7 +72,7 @@ func (c Config) givenEnvironment(become settings, secrets []string) []string {
 		}
 	}
 	if who := become.User; who != nil {
-		env = append(env, "HOME="+who.home, "USER="+who.name, "LOGNAME="+who.name)
+		env = append(env, "HOME="+who.Home, "USER="+who.Name, "LOGNAME="+who.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Env)) {
 		env = append(env, name+"="+c.Env[name])
@@ -113,11 +88,14 @@ func instanceEnvironment(at app.Site) []string {
 	return []string{"GENDAC_INSTANCE=" + at.Instance, "GENDAC_MEMBER=" + at.Member, "GENDAC_CONFIG=" + at.Config.String()}
 }
 
+// unnamed is the name of a database that has none.
+const unnamed = "-"
+
 // siteEnvironment is what a service with roles or a probe is told.
 func siteEnvironment(at app.Site) []string {
 	sync := ""
 	if at.HasSync {
-		sync = cmp.Or(strings.Join(at.Sync, ","), nobody)
+		sync = cmp.Or(strings.Join(at.Sync, ","), procguard.Nobody)
 	}
 	database, forced := "", ""
 	if at.Record.HasData {

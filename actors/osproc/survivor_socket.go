@@ -2,40 +2,21 @@ package osproc
 
 import (
 	"cmp"
-	"context"
 	"log/slog"
 	"net"
-	"net/netip"
 	"net/url"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/osproc/internal/listener"
+	"github.com/gendac/gendac/actors/internal/listener"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
-
-// A Survivor is the sign that a service without a probe has outlived its command: the socket behind the address of its Check or Ready began
-// to listen while the command started, and still listens after its end. That fails no stop, because the socket may be that of a proxy which
-// happened to start at the same time.
-type Survivor struct {
-	Instance string
-	socket   listener.Socket
-}
-
-// Addr is where the socket listens.
-func (s Survivor) Addr() netip.AddrPort { return s.socket.Addr }
-
-// Listens reports whether that very socket still listens.
-func (s Survivor) Listens() bool { return slices.Contains(listener.All(), s.socket) }
-
-// resolveWithin bounds the look-up of a name that a check has just looked up.
-const resolveWithin = 100 * time.Millisecond
 
 // A socketWatch finds the sockets of one process's service. Its methods are safe for any goroutine, and do nothing if it is nil.
 type socketWatch struct {
 	instance string
-	stateDir string // holds a socketNote for each of own; empty: there is no such directory
+	stateDir string // holds a SocketNote for each of own; empty: there is no such directory
 	log      *slog.Logger
 
 	mu     sync.Mutex
@@ -59,7 +40,7 @@ func (c Config) watchAdoptedSockets(ctx *app.Context) *socketWatch {
 	if w == nil {
 		return nil
 	}
-	for _, note := range listeningNotes(c.StateDir) {
+	for _, note := range procguard.ListeningNotes(c.StateDir) {
 		if note.Instance == w.instance {
 			w.own = append(w.own, note.Socket)
 		}
@@ -89,7 +70,7 @@ func (w *socketWatch) answered(check *Check) {
 		return
 	}
 	w.asked = append(w.asked, address)
-	addrs := resolve(address)
+	addrs := procguard.Resolve(address)
 	for _, s := range listener.All() {
 		if slices.ContainsFunc(addrs, s.Serves) && !slices.Contains(w.before, s) {
 			w.add(s)
@@ -103,7 +84,7 @@ func (w *socketWatch) add(socket listener.Socket) {
 	if w.stateDir == "" {
 		return
 	}
-	if err := (socketNote{w.instance, socket, w.guard}).store(w.stateDir); err != nil {
+	if err := (procguard.SocketNote{Instance: w.instance, Socket: socket, Guard: w.guard}).Store(w.stateDir); err != nil {
 		w.log.Warn("after a restart, this member cannot tell whether the service has outlived its command", slog.Any("err", err))
 	}
 }
@@ -116,7 +97,7 @@ func (w *socketWatch) ended(report func(Survivor)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, socket := range w.own {
-		if s := (Survivor{w.instance, socket}); s.Listens() {
+		if s := procguard.SurvivorAt(w.instance, socket); s.Listens() {
 			w.log.Warn("the process has ended, but its socket still listens: the service can be active twice", slog.String("addr", s.Addr().String()))
 			if report != nil {
 				report(s)
@@ -125,7 +106,7 @@ func (w *socketWatch) ended(report func(Survivor)) {
 		}
 	}
 	w.own = nil
-	listeningNotes(w.stateDir) // removes the records of closed sockets
+	procguard.ListeningNotes(w.stateDir) // removes the records of closed sockets
 }
 
 // address is the host and port to which a check connects; empty if it is nil or a command.
@@ -137,17 +118,4 @@ func (c *Check) address() string {
 		return net.JoinHostPort(page.Hostname(), cmp.Or(page.Port(), page.Scheme))
 	}
 	return c.Connect
-}
-
-// resolve returns nothing if it fails.
-func resolve(address string) (addrs []netip.AddrPort) {
-	ctx, cancel := context.WithTimeout(context.Background(), resolveWithin)
-	defer cancel()
-	host, service, _ := net.SplitHostPort(address)
-	port, _ := net.DefaultResolver.LookupPort(ctx, "tcp", service)
-	hosts, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", cmp.Or(host, "localhost"))
-	for _, addr := range hosts {
-		addrs = append(addrs, netip.AddrPortFrom(addr, uint16(port)))
-	}
-	return addrs
 }

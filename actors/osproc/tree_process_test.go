@@ -17,6 +17,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/bench/rig"
 )
 
@@ -106,7 +107,7 @@ func (h *host) end(t *testing.T, how string, guard, command int) {
 		fallthrough
 	case "member killed":
 		rig.Check(t, h.Cmd.Process.Kill())
-		if got, want := osproc.Sweep(h.ledger, time.Now().Add(30*time.Second)), how == "member killed" || h.cgroup != ""; got != want {
+		if got, want := procguard.Sweep(h.ledger, time.Now().Add(30*time.Second)), how == "member killed" || h.cgroup != ""; got != want {
 			t.Errorf("the end counts as proven: %v, want %v", got, want)
 		}
 		return
@@ -238,7 +239,7 @@ func TestAFailedOnLostProvesNoEnd(t *testing.T) {
 	cfg.OnLost = []string{"false"}
 	h := setting{}.start(t, cfg)
 	rig.Check(t, h.Cmd.Process.Kill())
-	if osproc.Sweep(h.ledger, time.Now().Add(30*time.Second)) {
+	if procguard.Sweep(h.ledger, time.Now().Add(30*time.Second)) {
 		t.Error("the end counts as proven")
 	}
 }

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"fmt"
@@ -17,7 +17,7 @@ const maxUnread = 64 << 10
 type streams struct {
 	read     [2]*os.File // of stdout and stderr; nil: not open
 	write    [2]*os.File // likewise; they never block
-	kept     [2]*last
+	kept     [2]*Last
 	draining sync.WaitGroup
 }
 
@@ -34,7 +34,7 @@ func (o *streams) open() {
 // drain reads in place of a member.
 func (o *streams) drain() {
 	for i, r := range o.read {
-		kept := &last{limit: maxUnread}
+		kept := &Last{limit: maxUnread}
 		if o.kept[i] = kept; r != nil {
 			_ = r.SetReadDeadline(time.Time{})
 			o.draining.Go(func() { _, _ = io.Copy(kept, r) })

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"errors"
@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
 )
 
 // children are the processes that a guard has started, and those that it has adopted. It reaps them all.

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"bufio"
@@ -8,18 +8,22 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-// detachedTitle is the name of a guard whose command outlives its member. A service manager must leave it alone.
-const detachedTitle = "osproc-detached"
+// DetachedTitle is the name of a guard whose command outlives its member. A service manager must leave it alone.
+const DetachedTitle = "osproc-detached"
+
+// acceptAgain is the pause after a connection could not be accepted.
+const acceptAgain = 100 * time.Millisecond
 
 // A door is the socket at which a guard waits for the next member. Only a detached guard answers. Any other keeps the caller waiting until it has
 // ended, so that the same service never runs twice.
 type door struct {
-	doorway
+	Doorway
 	dir      *os.File
 	listener *net.UnixListener // nil: there is no door
 	socket   os.FileInfo       // the listener's file
@@ -34,28 +38,28 @@ type door struct {
 type caller struct {
 	conn   *net.UnixConn
 	lines  *bufio.Reader
-	claim  claim
+	claim  Claim
 	ledger *os.File
 }
 
-// inDir is a short name for a socket, whose path may be at most 107 bytes long.
-func inDir(dir *os.File, path string) *net.UnixAddr {
+// InDir is a short name for a socket, whose path may be at most 107 bytes long.
+func InDir(dir *os.File, path string) *net.UnixAddr {
 	return &net.UnixAddr{Net: "unix", Name: fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(path))}
 }
 
-func (d *door) open(way doorway) error {
+func (d *door) open(way Doorway) error {
 	dir, err := os.Open(filepath.Dir(way.Path))
 	if err != nil {
 		return err
 	}
 	_ = os.Remove(way.Path) // of a guard that was killed: the member has found nobody there
-	listener, err := net.ListenUnix("unix", inDir(dir, way.Path))
+	listener, err := net.ListenUnix("unix", InDir(dir, way.Path))
 	if err != nil {
 		dir.Close()
 		return err
 	}
 	_ = unix.Flock(int(dir.Fd()), unix.LOCK_SH) // see keepConfig
-	d.doorway, d.dir, d.listener, d.callers = way, dir, listener, make(chan caller)
+	d.Doorway, d.dir, d.listener, d.callers = way, dir, listener, make(chan caller)
 	d.socket, _ = os.Lstat(way.Path) // without it, the door counts as lost
 	go d.accept(listener)
 	return nil
@@ -67,11 +71,11 @@ func (d *door) accept(listener *net.UnixListener) {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		} else if err != nil {
-			time.Sleep(askAgain)
+			time.Sleep(acceptAgain)
 			continue
 		}
-		_ = conn.SetReadDeadline(time.Now().Add(guardAnswer))
-		files, err := receiveFiles(conn, 1)
+		_ = conn.SetReadDeadline(time.Now().Add(AnswerWithin))
+		files, err := ReceiveFiles(conn, 1)
 		if err != nil {
 			_ = conn.Close()
 			continue
@@ -118,13 +122,13 @@ func (d *door) ticks() <-chan time.Time {
 }
 
 // listen opens the door, and begins maintenance if that is asked for.
-func (g *guard) listen(req request) error {
+func (g *guard) listen(req Request) error {
 	if g.door.listener == nil && req.Door != nil {
 		if err := g.door.open(*req.Door); err != nil {
 			return err
 		}
 	}
-	if req.Verb != verbMaintain {
+	if req.Verb != VerbMaintain {
 		return nil
 	}
 	if g.output.open(); g.output.read[0] == nil || g.output.read[1] == nil {
@@ -170,7 +174,7 @@ func (g *guard) detach() {
 	if conn, is := g.status.(*net.UnixConn); is {
 		_ = conn.Close()
 	}
-	retitle(detachedTitle)
+	retitle(DetachedTitle)
 }
 
 // admit makes a caller the guard's member. The guard stays in maintenance until that one ends it.
@@ -179,15 +183,15 @@ func (g *guard) admit(c caller) {
 		_ = c.conn.Close()
 		return
 	}
-	retitle(guardTitle)
-	told := legacy{
+	retitle(Title)
+	told := Legacy{
 		Definition: g.door.Definition, Guard: os.Getpid(), PID: g.pid, Active: g.role != nil && g.role.active, Role: os.Getenv("GENDAC_ROLE"),
 		Around: g.duty.around, Config: os.Getenv("GENDAC_CONFIG"), ConfigDir: g.duty.config, Written: g.output.handOver(),
 	}
-	_ = c.conn.SetWriteDeadline(time.Now().Add(guardAnswer))
-	err := sendFiles(c.conn, g.output.read[:]...)
+	_ = c.conn.SetWriteDeadline(time.Now().Add(AnswerWithin))
+	err := SendFiles(c.conn, g.output.read[:]...)
 	if err == nil {
-		_, err = fmt.Fprintln(c.conn, encode(told))
+		_, err = fmt.Fprintln(c.conn, Encode(told))
 	}
 	if err != nil {
 		_ = c.conn.Close() // the end of its lines detaches the guard again
@@ -196,8 +200,8 @@ func (g *guard) admit(c caller) {
 	g.door.detached, g.status, g.lines = false, c.conn, readLines(c.lines)
 }
 
-// sendFiles sends one byte with the descriptors of files.
-func sendFiles(conn *net.UnixConn, files ...*os.File) error {
+// SendFiles sends one byte with the descriptors of files.
+func SendFiles(conn *net.UnixConn, files ...*os.File) error {
 	var fds []int
 	for _, f := range files {
 		raw, err := f.SyscallConn() // Fd could make it block
@@ -212,7 +216,8 @@ func sendFiles(conn *net.UnixConn, files ...*os.File) error {
 	return err
 }
 
-func receiveFiles(conn *net.UnixConn, want int) (files []*os.File, err error) {
+// ReceiveFiles takes the descriptors of SendFiles, and fails unless there are so many.
+func ReceiveFiles(conn *net.UnixConn, want int) (files []*os.File, err error) {
 	control := make([]byte, unix.CmsgSpace(4*want))
 	_, n, _, _, err := conn.ReadMsgUnix(make([]byte, 1), control)
 	if err != nil {
@@ -229,4 +234,30 @@ func receiveFiles(conn *net.UnixConn, want int) (files []*os.File, err error) {
 		return nil, fmt.Errorf("%d files came, want %d", len(files), want)
 	}
 	return files, nil
+}
+
+// CheckPrivate fails if PrivateDir does.
+func CheckPrivate(path string) error {
+	dir, err := PrivateDir(path)
+	if err != nil {
+		return err
+	}
+	return dir.Close()
+}
+
+// PrivateDir opens the directory of the doors. Whoever can write to it could pose as a guard.
+func PrivateDir(path string) (*os.File, error) {
+	dir, err := os.OpenFile(path, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
+	if err != nil {
+		return nil, err
+	}
+	var info syscall.Stat_t
+	if err = syscall.Fstat(int(dir.Fd()), &info); err == nil && (int(info.Uid) != os.Geteuid() || info.Mode&0o007 != 0) {
+		err = fmt.Errorf("%s belongs to another user, or is open to all", path)
+	}
+	if err != nil {
+		dir.Close()
+		return nil, err
+	}
+	return dir, nil
 }

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"errors"
@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
-	"github.com/gendac/gendac/actors/osproc/internal/vip"
+	"github.com/gendac/gendac/actors/internal/tree"
+	"github.com/gendac/gendac/actors/internal/vip"
 )
 
 // finish cleans up after the command and reports what has failed. It needs no living member.
-func (g *guard) finish(a around, status io.Writer) {
+func (g *guard) finish(a Around, status io.Writer) {
 	end := "lost"
 	if g.obeyed {
 		end = "stop"
@@ -31,7 +31,7 @@ func (g *guard) finish(a around, status io.Writer) {
 		switch err := g.runHook(command, "GENDAC_END="+end, time.Duration(a.Within)); {
 		case err == nil:
 		case g.notSetUp: // there is nothing to take down
-			fmt.Fprintf(whoever{}, "%s: %s after a failed start: %v\n", guardTitle, name, err)
+			fmt.Fprintf(whoever{}, "%s: %s after a failed start: %v\n", Title, name, err)
 		default:
 			left = append(left, fmt.Errorf("%s: %w", name, err))
 		}
@@ -42,7 +42,7 @@ func (g *guard) finish(a around, status io.Writer) {
 		g.tree.SetLeaseEnd(0)
 	}
 	if err := g.tree.Close(errors.Join(left...), doubt); err != nil { // the member finds survivors in the ledger
-		fmt.Fprintf(whoever{}, "%s: %v\n", guardTitle, err)
+		fmt.Fprintf(whoever{}, "%s: %v\n", Title, err)
 	}
 	if doubt != nil && g.role.inherited { // a member that lives asks the probe itself
 		left = append(left, doubt)
@@ -55,12 +55,12 @@ func (g *guard) finish(a around, status io.Writer) {
 }
 
 // undo does the same for a guard that was killed, or whose cleanup has failed. The request has the hooks, if the member cannot run them.
-func (g *guard) undo(a around, req request, status io.Writer) {
+func (g *guard) undo(a Around, req Request, status io.Writer) {
 	if req.Hooks != nil {
 		g.role = remainsOf(*req.Hooks, req.Env, a.Roles)
 	}
-	if req.Verb == verbProbe {
-		a = around{}
+	if req.Verb == VerbProbe {
+		a = Around{}
 	}
 	if a.VIP != nil {
 		// Otherwise the interface is gone, or the address was never ours.
@@ -86,19 +86,19 @@ func (g *guard) runHook(command []string, env string, within time.Duration) erro
 	if err != nil {
 		return err
 	}
-	var said last
+	var said Last
 	read := make(chan struct{})
 	go func() {
 		defer close(read)
 		_, _ = io.Copy(io.MultiWriter(&said, whoever{}), r)
 	}()
 	if status, ended := g.awaitHook(exit, within); !ended {
-		err = fmt.Errorf("%s has not ended within %v", nameOf(command), within)
+		err = fmt.Errorf("%s has not ended within %v", NameOf(command), within)
 	} else if status != 0 {
-		err = fmt.Errorf("%s ended: exit status %d", nameOf(command), status)
+		err = fmt.Errorf("%s ended: exit status %d", NameOf(command), status)
 	}
 	g.tree.Kill(tree.Cleanup)
-	_ = r.SetReadDeadline(time.Now().Add(readOn)) // somebody else may hold the other end
+	_ = r.SetReadDeadline(time.Now().Add(ReadOn)) // somebody else may hold the other end
 	<-read
 	if text := said.String(); err != nil && text != "" {
 		return fmt.Errorf("%w: %s", err, text)
@@ -110,7 +110,7 @@ func (g *guard) runHook(command []string, env string, within time.Duration) erro
 func (g *guard) awaitHook(exit <-chan int, within time.Duration) (status int, ended bool) {
 	timeout, lines, fired, works := time.After(within), g.lines, g.timer.fired, true
 	for {
-		if end := g.until + g.reserve; fired != nil && (!works || g.until != 0 && (sinceBoot() >= end || g.timer.set(end) != nil)) {
+		if end := g.until + g.reserve; fired != nil && (!works || g.until != 0 && (SinceBoot() >= end || g.timer.set(end) != nil)) {
 			g.tree.Kill(tree.Setup)
 			fired = nil
 		}
@@ -123,7 +123,7 @@ func (g *guard) awaitHook(exit <-chan int, within time.Duration) (status int, en
 		case line, open := <-lines:
 			if !open {
 				lines = nil
-			} else if strings.HasPrefix(line, lineUntil) {
+			} else if strings.HasPrefix(line, LineUntil) {
 				g.obey(line)
 			}
 		}

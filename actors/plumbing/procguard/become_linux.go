@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
@@ -15,11 +15,11 @@ import (
 // The guard's own arguments before "--": settings for the command, the directory of its configuration, and what the guard does beside running
 // it; or, of the process that takes the settings on and becomes the command, the guard's process id and the settings.
 const (
-	argAs     = "--as"
-	argConfig = "--config"
-	argAround = "--around"
+	ArgAs     = "--as"
+	ArgConfig = "--config"
+	ArgAround = "--around"
 	argBecome = "--become"
-	argEarly  = "--early" // first, if the program is to become a guard before main
+	ArgEarly  = "--early" // first, if the program is to become a guard before main
 	becomeFD  = 3         // where it says why it could not
 )
 
@@ -42,7 +42,7 @@ func tryBecome(args []string) error {
 	if err != nil {
 		return err
 	}
-	var s settings
+	var s Settings
 	if err := json.Unmarshal([]byte(args[1]), &s); err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func tryBecome(args []string) error {
 }
 
 // takeOn gives this process the user's identity. A process that has it already needs no privilege.
-func (who *identity) takeOn() error {
+func (who *Identity) takeOn() error {
 	if who == nil || os.Getuid() == who.UID && os.Getgid() == who.GID && os.Geteuid() == who.UID {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"bufio"
@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
 )
 
 // The lines that a member writes to its guard:
@@ -40,32 +40,44 @@ import (
 //   - obeyed, if the command has ended when it was asked to.
 //   - over, and what could not be done in the end. Without that word it was killed.
 const (
-	lineUntil  = "until"
-	lineTerm   = "term"
-	lineKill   = "kill"
-	lineSignal = "signal"
+	LineUntil  = "until"
+	LineTerm   = "term"
+	LineKill   = "kill"
+	LineSignal = "signal"
 	lineUndo   = "undo"
 	lineOver   = "over"
 	lineObeyed = "obeyed"
 	lineWhy    = "because"
-	lineEnding = "ending"
-	lineDo     = "do"
-	lineDone   = "done"
-	lineLapsed = "lapsed"
+	LineEnding = "ending"
+	LineDo     = "do"
+	LineDone   = "done"
+	LineLapsed = "lapsed"
 	statusFD   = 3
 )
 
+// Title is the name of a guard's process. It has at most 15 bytes, and is not like the name of any program that has guards.
+const Title = "osproc-guard"
+
 const (
-	guardTitle   = "osproc-guard" // at most 15 bytes, and not like the name of any program that has guards
 	becomeWithin = 3 * time.Second
 	maxLine      = 8 << 20 // more than the arguments and environment of a process
 )
 
+// ReserveShare is the part of each renewal that is kept for taking things down: one in so many. A larger part would end the process while the
+// members still elect the next leader.
+const ReserveShare = 10
+
+// AnswerWithin is how long a guard may take to start the command, or to answer.
+const AnswerWithin = 5 * time.Second
+
+// ReadOn is how long output is read on after the end.
+const ReadOn = 250 * time.Millisecond
+
 // killed is the exit status of a guard that killed the group because of the pipe or the deadline.
 const killed = 128 + int(unix.SIGKILL)
 
-// sinceBoot returns the machine's CLOCK_BOOTTIME in nanoseconds: the monotonic clock that goes on during a suspend.
-func sinceBoot() int64 {
+// SinceBoot returns the machine's CLOCK_BOOTTIME in nanoseconds: the monotonic clock that goes on during a suspend.
+func SinceBoot() int64 {
 	var ts unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
 		panic("osproc: no clock that counts suspends: " + err.Error())
@@ -73,24 +85,24 @@ func sinceBoot() int64 {
 	return ts.Nano()
 }
 
-// Without Config.Guard, the program becomes a guard here: before main, and before the init functions of packages that import this one.
+// Without osproc.Config.Guard, the program becomes a guard here: before main, and before the init functions of packages that import this one.
 func init() {
-	if len(os.Args) > 1 && os.Args[0] == guardTitle && os.Args[1] == argEarly {
-		os.Exit(GuardMain(os.Args[2:], os.Stdin))
+	if len(os.Args) > 1 && os.Args[0] == Title && os.Args[1] == ArgEarly {
+		os.Exit(Main(os.Args[2:], os.Stdin))
 	}
 }
 
-// GuardMain is the whole guard process: it runs the command in args, behind "--", as the lines on stdin
+// Main is the whole guard process: it runs the command in args, behind "--", as the lines on stdin
 // say, and returns the status to exit with, which is the command's own (128+signal when a signal ended it), 137 when the
 // guard killed it, 2 when it could not be started. When it returns, the command and its descendants are gone. It takes over
 // the signals and children of the process it runs in. An end of stdin kills them.
-func GuardMain(args []string, stdin io.Reader) int {
+func Main(args []string, stdin io.Reader) int {
 	if len(args) > 0 && args[0] == argBecome {
 		return become(args[1:])
 	}
 	runtime.LockOSThread() // Pdeathsig is bound to the thread that starts the command
 	// A signal to all processes of the member's name must not reach both.
-	retitle(guardTitle)
+	retitle(Title)
 	status := os.NewFile(statusFD, "status")
 	defer status.Close()
 	unix.CloseOnExec(statusFD)
@@ -113,7 +125,7 @@ func GuardMain(args []string, stdin io.Reader) int {
 	}
 	defer timer.close()
 	g := &guard{timer: timer, signals: signals, status: status, duty: d, own: os.Args[1:max(1, len(os.Args)-len(args))]}
-	if g.tree, err = tree.New(!d.around.none()); err != nil {
+	if g.tree, err = tree.New(!d.around.None()); err != nil {
 		fmt.Fprintln(status, "failed", err)
 		return 2
 	}
@@ -132,16 +144,16 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	fmt.Fprintln(status, "ready")
 	first, ok := <-g.lines
 	if text, is := strings.CutPrefix(first, lineUndo); is {
-		var req request
+		var req Request
 		if text != "" && json.Unmarshal([]byte(text), &req) != nil {
 			return 2
 		}
 		g.undo(d.around, req, status)
 		return 0
 	}
-	if !ok || !strings.HasPrefix(first, lineUntil) || !g.obey(first) || g.late() {
+	if !ok || !strings.HasPrefix(first, LineUntil) || !g.obey(first) || g.late() {
 		fmt.Fprintln(status, "failed no time left to run")
-		g.finish(around{}, status)
+		g.finish(Around{}, status)
 		return 2
 	}
 	if err := g.begin(d, own); err != nil {
@@ -157,7 +169,7 @@ func (g *guard) serve(d duty, own []string, status *os.File) int {
 	code := <-ended
 	lapsed := g.late()
 	if code == 0 && !g.asked && g.tree.Runs(tree.Command) {
-		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", guardTitle, d.command[0])
+		fmt.Fprintf(whoever{}, "%s: %s has exited, so its descendants are killed: run a daemon in the foreground\n", Title, d.command[0])
 	}
 	g.tree.Release()
 	g.awaitTurnToKill(code)
@@ -233,7 +245,7 @@ func readLines(from io.Reader) <-chan string {
 	return lines
 }
 
-func (g *guard) late() bool { return g.until != 0 && sinceBoot() >= g.until }
+func (g *guard) late() bool { return g.until != 0 && SinceBoot() >= g.until }
 
 // start runs the command. If it is to run as something else than the guard, a process of this program becomes it; own are the arguments
 // with which the program is a guard.
@@ -243,7 +255,7 @@ func (g *guard) start(part tree.Part, d duty, own []string) error {
 	var answer, answered *os.File
 	if d.as != "" {
 		args := slices.Concat(own, []string{argBecome, strconv.Itoa(os.Getpid()), d.as, "--"}, d.command)
-		cmd.Path, cmd.Err, cmd.Args = selfExe, nil, append([]string{guardTitle}, args...)
+		cmd.Path, cmd.Err, cmd.Args = SelfExe, nil, append([]string{Title}, args...)
 		var err error
 		if answered, answer, err = os.Pipe(); err != nil {
 			return err
@@ -322,7 +334,7 @@ func (g *guard) watch() int {
 func (g *guard) obey(line string) bool {
 	word, arg, _ := strings.Cut(line, " ")
 	switch word {
-	case lineUntil:
+	case LineUntil:
 		if g.door.maintained || g.role != nil && !g.role.active {
 			return true
 		}
@@ -333,21 +345,21 @@ func (g *guard) obey(line string) bool {
 			g.role.killAt = lastMoment
 		}
 		g.tree.SetLeaseEnd(max(until, lastMoment))
-		g.until, g.reserve = until, max(g.reserve, (until-sinceBoot())/reserveShare)
+		g.until, g.reserve = until, max(g.reserve, (until-SinceBoot())/ReserveShare)
 		if err == nil && g.address != nil && !g.late() {
-			g.why = g.address.keep(time.Duration(until - sinceBoot()))
+			g.why = g.address.keep(time.Duration(until - SinceBoot()))
 		}
 		return err == nil && until >= 0 && g.why == nil
-	case lineDo:
+	case LineDo:
 		return g.request(arg)
-	case lineTerm:
+	case LineTerm:
 		number, err := strconv.Atoi(arg)
 		g.asked, g.dismissed = true, true
 		if number != 0 {
 			g.signal(syscall.Signal(number))
 		}
 		return err == nil
-	case lineSignal:
+	case LineSignal:
 		number, err := strconv.Atoi(arg)
 		if err == nil && g.command != nil {
 			_ = g.command.Signal(syscall.Signal(number)) // it fails if the command has ended, which is about to be told
@@ -355,7 +367,7 @@ func (g *guard) obey(line string) bool {
 		return err == nil
 	}
 	g.dismissed = true
-	return false // lineKill, and anything unknown
+	return false // LineKill, and anything unknown
 }
 
 // signal goes to the group of the command, if it was started.

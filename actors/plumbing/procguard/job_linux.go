@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
@@ -20,21 +20,21 @@ import (
 // A job is a hook that a guard runs beside its command, and as that runs. What it leaves running belongs to the command.
 type job struct {
 	id      int
-	name    verb
+	name    Verb
 	program string
 	group   atomic.Int64 // zero once it has ended
-	done    chan reply
-	out     first
-	said    last
+	done    chan Reply
+	out     First
+	said    Last
 	reading sync.WaitGroup
 }
 
 // startJob does not wait for anything: the guard has a deadline to watch. Within zero is no limit.
-func (g *guard) startJob(id int, name verb, command []string, within time.Duration) *job {
-	j := &job{id: id, name: name, program: nameOf(command), done: make(chan reply, 1)}
+func (g *guard) startJob(id int, name Verb, command []string, within time.Duration) *job {
+	j := &job{id: id, name: name, program: NameOf(command), done: make(chan Reply, 1)}
 	exit, err := g.spawnJob(j, command)
 	if err != nil {
-		j.done <- reply{ID: id, Err: err.Error()}
+		j.done <- Reply{ID: id, Err: err.Error()}
 		return j
 	}
 	go func() { j.done <- j.wait(exit, within) }()
@@ -43,7 +43,7 @@ func (g *guard) startJob(id int, name verb, command []string, within time.Durati
 
 func (g *guard) spawnJob(j *job, command []string) (exit <-chan int, err error) {
 	stdout, stderr := io.MultiWriter(&j.said, g.output.writer(0)), io.MultiWriter(&j.said, g.output.writer(1))
-	if j.name == verbProbe {
+	if j.name == VerbProbe {
 		stdout, stderr = &j.out, &j.said
 	}
 	var ends [2]*os.File
@@ -72,7 +72,7 @@ func (g *guard) spawnJob(j *job, command []string) (exit <-chan int, err error) 
 // asCommand runs a hook with the settings of the command. For a user alone it saves the process that takes them on: a demote has little time.
 func (g *guard) asCommand(command []string, complaints *os.File) *exec.Cmd {
 	cmd := exec.Command(command[0], command[1:]...)
-	var s settings
+	var s Settings
 	switch err := json.Unmarshal([]byte(g.duty.as), &s); {
 	case g.duty.as == "":
 	case err == nil && s.User != nil && s.Umask == nil && s.Limits == Limits{} && os.Geteuid() == 0:
@@ -82,18 +82,18 @@ func (g *guard) asCommand(command []string, complaints *os.File) *exec.Cmd {
 		}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: who}
 	default:
-		args := slices.Concat([]string{guardTitle}, g.own, []string{argBecome, strconv.Itoa(os.Getpid()), g.duty.as, "--"}, command)
-		cmd.Path, cmd.Err, cmd.Args, cmd.ExtraFiles = selfExe, nil, args, []*os.File{complaints} // becomes becomeFD
+		args := slices.Concat([]string{Title}, g.own, []string{argBecome, strconv.Itoa(os.Getpid()), g.duty.as, "--"}, command)
+		cmd.Path, cmd.Err, cmd.Args, cmd.ExtraFiles = SelfExe, nil, args, []*os.File{complaints} // becomes becomeFD
 	}
 	return cmd
 }
 
-func (j *job) wait(exit <-chan int, within time.Duration) reply {
+func (j *job) wait(exit <-chan int, within time.Duration) Reply {
 	var timeout <-chan time.Time
 	if within > 0 {
 		timeout = time.After(within)
 	}
-	told := reply{ID: j.id}
+	told := Reply{ID: j.id}
 	select {
 	case status := <-exit:
 		if j.group.Store(0); status != 0 {
@@ -104,14 +104,14 @@ func (j *job) wait(exit <-chan int, within time.Duration) reply {
 		told.hasHung = true
 		told.Err = fmt.Sprintf("%s has not ended within %v", j.program, within)
 	}
-	if told.Err == "" && j.name != verbProbe {
+	if told.Err == "" && j.name != VerbProbe {
 		return told
 	}
 	read := make(chan struct{})
 	go func() { j.reading.Wait(); close(read) }()
 	select {
 	case <-read:
-	case <-time.After(readOn): // a descendant holds the pipe
+	case <-time.After(ReadOn): // a descendant holds the pipe
 	}
 	if told.Err != "" {
 		told.Err = strings.TrimSuffix(told.Err+": "+j.said.String(), ": ")

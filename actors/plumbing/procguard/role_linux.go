@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
@@ -13,15 +13,15 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// confirmWithin bounds a probe for which the successor waits, if the guard can go on without its answer.
-const confirmWithin = time.Second
+// ConfirmWithin bounds a probe for which the successor waits, if the guard can go on without its answer.
+const ConfirmWithin = time.Second
 
 var demotedEnvironment = []string{"GENDAC_ROLE=standby", "GENDAC_ACTIVE=", "GENDAC_ACTIVE_ADDR="}
 
 // A role is what a guard knows of a command that is promoted and demoted. Its deadline then guards the role: demote begins at guard.until, and
 // the command is killed at killAt.
 type role struct {
-	hooks     hooks
+	hooks     Hooks
 	env       []string
 	active    bool // promote has begun, and no demote has succeeded since
 	demoting  bool // demote runs, or the probe that confirms it
@@ -33,7 +33,7 @@ type role struct {
 }
 
 // remainsOf is the role of a service whose command has ended. Without roles, stop.command takes the place of demote.
-func remainsOf(h hooks, env []string, hasRoles bool) *role {
+func remainsOf(h Hooks, env []string, hasRoles bool) *role {
 	if !hasRoles {
 		h.Demote = h.Stop
 	}
@@ -41,7 +41,7 @@ func remainsOf(h hooks, env []string, hasRoles bool) *role {
 }
 
 // outcome is where the running job tells its end; nil if there is none.
-func (r *role) outcome() <-chan reply {
+func (r *role) outcome() <-chan Reply {
 	if r == nil || r.job == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (r *role) outcome() <-chan reply {
 
 // request carries out a request. The reply may come later.
 func (g *guard) request(text string) bool {
-	var req request
+	var req Request
 	if err := json.Unmarshal([]byte(text), &req); err != nil {
 		return false
 	}
@@ -66,30 +66,30 @@ func (g *guard) request(text string) bool {
 		r.env = req.Env
 	}
 	switch {
-	case req.Verb == verbListen, req.Verb == verbMaintain:
+	case req.Verb == VerbListen, req.Verb == VerbMaintain:
 		g.reply(req.ID, g.listen(req))
-	case req.Verb == verbResume:
+	case req.Verb == VerbResume:
 		g.resume()
 		g.reply(req.ID, nil)
 		return g.obey(req.Until)
-	case req.Verb == verbProve && req.Proof != nil:
+	case req.Verb == VerbProve && req.Proof != nil:
 		g.atLapse = remainsOf(*req.Proof, req.Env, false)
 		g.reply(req.ID, nil)
 	case r == nil:
 		g.reply(req.ID, errors.New("the guard knows no roles"))
-	case req.Verb == verbRoles, req.Verb == verbDemote && !r.active && !r.demoting && !req.Force:
+	case req.Verb == VerbRoles, req.Verb == VerbDemote && !r.active && !r.demoting && !req.Force:
 		g.reply(req.ID, nil)
-	case req.Verb == verbDemote:
+	case req.Verb == VerbDemote:
 		r.waiting = append(r.waiting, req.ID)
 		g.demote()
 	case r.demoting:
 		g.reply(req.ID, errors.New("it is being demoted"))
-	case req.Verb == verbPromote:
+	case req.Verb == VerbPromote:
 		return g.promote(req)
-	case req.Verb == verbFollow:
-		g.run(req.ID, verbFollow, r.hooks.Follow, 0)
-	case req.Verb == verbProbe:
-		g.run(req.ID, verbProbe, r.hooks.Probe, r.hooks.ProbeWithin)
+	case req.Verb == VerbFollow:
+		g.run(req.ID, VerbFollow, r.hooks.Follow, 0)
+	case req.Verb == VerbProbe:
+		g.run(req.ID, VerbProbe, r.hooks.Probe, r.hooks.ProbeWithin)
 	default:
 		g.reply(req.ID, fmt.Errorf("the guard does not know %q", req.Verb))
 	}
@@ -97,27 +97,27 @@ func (g *guard) request(text string) bool {
 }
 
 func (g *guard) reply(id int, err error) {
-	r := reply{ID: id}
+	r := Reply{ID: id}
 	if err != nil {
 		r.Err = err.Error()
 	}
-	fmt.Fprintln(g.status, lineDone, encode(r))
+	fmt.Fprintln(g.status, LineDone, Encode(r))
 }
 
 // run starts a job in place of the one that runs.
-func (g *guard) run(id int, name verb, command []string, within time.Duration) {
+func (g *guard) run(id int, name Verb, command []string, within time.Duration) {
 	r := g.role
 	if was := r.job; was != nil {
 		was.kill()
 		g.reply(was.id, fmt.Errorf("killed for %s", name))
 	}
 	if r.active && g.until != 0 { // the start blocks if the hook's file system does, and the deadline cannot wait
-		defer time.AfterFunc(time.Duration(r.killAt-sinceBoot()), func() { g.signal(unix.SIGKILL) }).Stop()
+		defer time.AfterFunc(time.Duration(r.killAt-SinceBoot()), func() { g.signal(unix.SIGKILL) }).Stop()
 	}
 	r.job = g.startJob(id, name, command, within)
 }
 
-func (g *guard) promote(req request) bool {
+func (g *guard) promote(req Request) bool {
 	r := g.role
 	was := r.active
 	g.resume()
@@ -136,7 +136,7 @@ func (g *guard) promote(req request) bool {
 		g.reply(req.ID, err)
 		return true
 	}
-	g.run(req.ID, verbPromote, r.hooks.Promote, 0)
+	g.run(req.ID, VerbPromote, r.hooks.Promote, 0)
 	return true
 }
 
@@ -154,7 +154,7 @@ func (g *guard) demote() {
 		g.address = nil
 	}
 	r.env = append(r.env, demotedEnvironment...)
-	g.run(0, verbDemote, r.hooks.Demote, r.hooks.StopWithin)
+	g.run(0, VerbDemote, r.hooks.Demote, r.hooks.StopWithin)
 }
 
 // lapse is called at the deadline. It says whether the command may run on, because there is time to demote it.
@@ -173,14 +173,14 @@ func (g *guard) lapse() bool {
 }
 
 // ended goes on when a job has ended.
-func (g *guard) ended(told reply) {
+func (g *guard) ended(told Reply) {
 	r := g.role
 	name := r.job.name
 	r.job = nil
 	switch {
-	case name == verbDemote && told.Err != "":
+	case name == VerbDemote && told.Err != "":
 		g.why = errors.New("killed, because demote has failed: " + told.Err)
-	case name == verbDemote:
+	case name == VerbDemote:
 		r.active, g.until = false, 0
 		if len(r.hooks.Probe) == 0 {
 			g.demoted()
@@ -188,23 +188,23 @@ func (g *guard) ended(told reply) {
 		}
 		within := r.hooks.ProbeWithin
 		if !r.hooks.NeedsProof {
-			within = min(within, confirmWithin)
+			within = min(within, ConfirmWithin)
 		}
-		g.run(0, verbProbe, r.hooks.Probe, within)
+		g.run(0, VerbProbe, r.hooks.Probe, within)
 	case r.demoting:
 		if doubt := told.doubt(r.hooks.NeedsProof); doubt != nil {
 			r.active, g.why = true, fmt.Errorf("killed after demote, because %w", doubt)
 			return
 		}
 		g.demoted()
-	case name == verbStop:
+	case name == VerbStop:
 		if told.Err != "" {
 			g.signal(unix.Signal(r.hooks.Signal))
 		}
-	case name == verbPromote && told.Err == "" && g.duty.around.VIP != nil && g.address == nil:
-		g.reply(told.ID, g.hold(g.duty.around.VIP, time.Duration(r.killAt-sinceBoot())))
+	case name == VerbPromote && told.Err == "" && g.duty.around.VIP != nil && g.address == nil:
+		g.reply(told.ID, g.hold(g.duty.around.VIP, time.Duration(r.killAt-SinceBoot())))
 	default:
-		fmt.Fprintln(g.status, lineDone, encode(told))
+		fmt.Fprintln(g.status, LineDone, Encode(told))
 	}
 }
 
@@ -213,7 +213,7 @@ func (g *guard) demoted() {
 	g.tree.SetLeaseEnd(0)
 	g.tree.Vacate()
 	if len(r.waiting) == 0 {
-		fmt.Fprintln(g.status, lineLapsed)
+		fmt.Fprintln(g.status, LineLapsed)
 	}
 	for _, id := range r.waiting {
 		g.reply(id, nil)
@@ -224,16 +224,16 @@ func (g *guard) demoted() {
 }
 
 // finding reads the reply of a probe.
-func (r reply) finding() (app.Probe, error) {
+func (r Reply) finding() (app.Probe, error) {
 	if r.Err != "" {
 		return app.Probe{}, errors.New(r.Err)
 	}
-	return parseProbe(r.Out)
+	return ParseProbe(r.Out)
 }
 
-func (r reply) doubt(needsProof bool) error {
+func (r Reply) doubt(needsProof bool) error {
 	found, err := r.finding()
-	return doubtOf(found, err, needsProof)
+	return DoubtOf(found, err, needsProof)
 }
 
 // demoteRemains is for a command that has ended while it was active. Its service may be no descendant, and the member may be paused or dead. The
@@ -243,14 +243,14 @@ func (g *guard) demoteRemains(within time.Duration) (doubt error) {
 	if r == nil || !r.active {
 		return nil
 	}
-	probeWithin := confirmWithin
+	probeWithin := ConfirmWithin
 	if r.inherited { // the unit is held, or soon will be, so a late answer is better than none
 		within, probeWithin = r.hooks.StopWithin, r.hooks.ProbeWithin
 	}
 	if len(r.hooks.Probe) == 0 {
 		if !r.demoting { // a failure says nothing, since demote also fails if the service has ended
 			r.env = append(r.env, demotedEnvironment...)
-			<-g.startJob(0, verbDemote, r.hooks.Demote, min(within, confirmWithin)).done
+			<-g.startJob(0, VerbDemote, r.hooks.Demote, min(within, ConfirmWithin)).done
 		}
 		return nil
 	}
@@ -258,16 +258,16 @@ func (g *guard) demoteRemains(within time.Duration) (doubt error) {
 		r.hooks.Signs.None = false
 	}
 	probe := func() (unproven, doubt error) {
-		told := <-g.startJob(0, verbProbe, r.hooks.Probe, probeWithin).done
+		told := <-g.startJob(0, VerbProbe, r.hooks.Probe, probeWithin).done
 		found, err := told.finding()
-		return doubtOf(found, err, r.hooks.NeedsProof), doubtOf(found, err, r.hooks.NeedsProof && r.hooks.Signs.show(found, err, told.hasHung))
+		return DoubtOf(found, err, r.hooks.NeedsProof), DoubtOf(found, err, r.hooks.NeedsProof && r.hooks.Signs.Show(found, err, told.hasHung))
 	}
 	unproven, doubt := probe()
 	if unproven == nil || len(r.hooks.Demote) == 0 {
 		return doubt
 	}
 	r.env = append(r.env, demotedEnvironment...)
-	if told := <-g.startJob(0, verbDemote, r.hooks.Demote, within).done; told.Err != "" && doubt != nil {
+	if told := <-g.startJob(0, VerbDemote, r.hooks.Demote, within).done; told.Err != "" && doubt != nil {
 		return fmt.Errorf("%w: %s", doubt, told.Err)
 	}
 	_, doubt = probe()
@@ -301,9 +301,9 @@ func (g *guard) retire() {
 	for _, fd := range g.inherited {
 		_ = unix.Close(fd)
 	}
-	g.inherited, g.until = nil, sinceBoot()+h.StopWithin.Nanoseconds()
+	g.inherited, g.until = nil, SinceBoot()+h.StopWithin.Nanoseconds()
 	if g.asked = true; len(h.Stop) > 0 {
-		g.run(0, verbStop, h.Stop, 0)
+		g.run(0, VerbStop, h.Stop, 0)
 		return
 	}
 	g.signal(unix.Signal(h.Signal))

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A bootTimer fires at an instant of sinceBoot. Go's own timers stand still while the machine is suspended, and would fire too late by that much.
+// A bootTimer fires at an instant of SinceBoot. Go's own timers stand still while the machine is suspended, and would fire too late by that much.
 type bootTimer struct {
 	fd    int
 	file  *os.File      // of fd

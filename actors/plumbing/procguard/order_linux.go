@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
 )
 
 // A member stops the applications of an ordered unit in reverse. When the member is dead, paused or without a lease, or when a command
@@ -19,7 +19,7 @@ import (
 
 const lookForTurn = 5 * time.Millisecond
 
-func (o *order) rank() tree.Rank { return tree.RankOf(o.Unit, o.Rank) }
+func (o *Order) rank() tree.Rank { return tree.RankOf(o.Unit, o.Rank) }
 
 // occupy has the guards of earlier applications wait for this one.
 func (g *guard) occupy() error {
@@ -41,12 +41,12 @@ func (g *guard) awaitTurnToKill(code int) {
 		return
 	}
 	if g.why != nil {
-		fmt.Fprintln(g.status, lineEnding, g.why)
+		fmt.Fprintln(g.status, LineEnding, g.why)
 	} else {
-		fmt.Fprintln(g.status, lineEnding, "exit status", code)
+		fmt.Fprintln(g.status, LineEnding, "exit status", code)
 	}
 	if code == killed && g.role == nil { // with roles, the time before the kill was for the demote
-		g.awaitTurn(func() bool { return g.until == 0 || sinceBoot()+2*lookForTurn.Nanoseconds() >= g.until+g.reserve })
+		g.awaitTurn(func() bool { return g.until == 0 || SinceBoot()+2*lookForTurn.Nanoseconds() >= g.until+g.reserve })
 	}
 }
 
@@ -60,7 +60,7 @@ func (g *guard) awaitTurnToCleanUp() {
 	}
 	setupRuns := true
 	g.awaitTurn(func() bool {
-		if setupRuns && g.until != 0 && sinceBoot() >= g.until+g.reserve {
+		if setupRuns && g.until != 0 && SinceBoot() >= g.until+g.reserve {
 			g.tree.Kill(tree.Setup)
 			setupRuns = false
 		}
@@ -86,7 +86,7 @@ func (g *guard) awaitTurn(giveUp func() bool) {
 			switch {
 			case !open:
 				g.lines = nil
-			case strings.HasPrefix(line, lineUntil) && g.role == nil:
+			case strings.HasPrefix(line, LineUntil) && g.role == nil:
 				g.obey(line)
 			default:
 				g.dismissed = asksToStop(line)
@@ -97,8 +97,8 @@ func (g *guard) awaitTurn(giveUp func() bool) {
 
 func asksToStop(line string) bool {
 	word, rest, _ := strings.Cut(line, " ")
-	var req request
-	return word == lineTerm || word == lineKill || (word == lineDo && json.Unmarshal([]byte(rest), &req) == nil && req.Verb == verbDemote)
+	var req Request
+	return word == LineTerm || word == LineKill || (word == LineDo && json.Unmarshal([]byte(rest), &req) == nil && req.Verb == VerbDemote)
 }
 
 // awaitTurnToDemote gives the later applications half of the time that is left until the deadline.
@@ -106,8 +106,8 @@ func (g *guard) awaitTurnToDemote() {
 	if !g.stopsByItself() || g.role.demoting {
 		return
 	}
-	halfway := (sinceBoot() + g.until) / 2
-	for sinceBoot() < halfway && g.tree.LaterOccupied(g.duty.around.Order.rank()) {
+	halfway := (SinceBoot() + g.until) / 2
+	for SinceBoot() < halfway && g.tree.LaterOccupied(g.duty.around.Order.rank()) {
 		time.Sleep(lookForTurn)
 	}
 }

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"reflect"
@@ -53,12 +53,12 @@ var (
 
 func TestWhatAProbeMayPrint(t *testing.T) {
 	for out, want := range reports {
-		if got, err := parseProbe(out); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := ParseProbe(out); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %+v, %v", out, got, err)
 		}
 	}
 	for out, want := range misreports {
-		if got, err := parseProbe(out); err == nil || !strings.Contains(err.Error(), want) || got.Role != "" {
+		if got, err := ParseProbe(out); err == nil || !strings.Contains(err.Error(), want) || got.Role != "" {
 			t.Errorf("%.40q: %+v, %v; want %s", out, got, err, want)
 		}
 	}
@@ -69,7 +69,7 @@ func FuzzParseProbe(f *testing.F) {
 		f.Add(out)
 	}
 	f.Fuzz(func(t *testing.T, out string) {
-		got, err := parseProbe(out)
+		got, err := ParseProbe(out)
 		if (err == nil) == (got.Role == "") || err == nil && !strings.Contains(out, "role="+string(got.Role)) || len(got.Reason) > maxReason {
 			t.Errorf("%q: %+v, %v", out, got, err)
 		}

@@ -1,9 +1,10 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,20 +12,37 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/gendac/gendac/actors/osproc/internal/listener"
+	"github.com/gendac/gendac/actors/internal/listener"
 )
 
-// socketPrefix begins the name of a file in Config.StateDir that holds a socketNote. The socket's inode follows.
+// A Survivor is the sign that a service without a probe has outlived its command: the socket behind the address of its Check or Ready began
+// to listen while the command started, and still listens after its end. That fails no stop, because the socket may be that of a proxy which
+// happened to start at the same time.
+type Survivor struct {
+	Instance string
+	socket   listener.Socket
+}
+
+// SurvivorAt returns the Survivor of an instance that listens at a socket.
+func SurvivorAt(instance string, socket listener.Socket) Survivor { return Survivor{instance, socket} }
+
+// Addr is where the socket listens.
+func (s Survivor) Addr() netip.AddrPort { return s.socket.Addr }
+
+// Listens reports whether that very socket still listens.
+func (s Survivor) Listens() bool { return slices.Contains(listener.All(), s.socket) }
+
+// socketPrefix begins the name of a file in osproc.Config.StateDir that holds a SocketNote. The socket's inode follows.
 const socketPrefix = "listens-"
 
-// A socketNote tells a member's guard and its later processes of a socket that a command has brought up.
-type socketNote struct {
+// A SocketNote tells a member's guard and its later processes of a socket that a command has brought up.
+type SocketNote struct {
 	Instance string          `json:"instance"`
 	Socket   listener.Socket `json:"socket"`
 	Guard    int             `json:"guard"` // the process of the command's guard
 }
 
-// Survivors takes a member's Config.StateDir, and returns the services that still listen although their commands have ended. It needs no
+// Survivors takes a member's osproc.Config.StateDir, and returns the services that still listen although their commands have ended. It needs no
 // running member.
 func Survivors(stateDir string) (found []Survivor) {
 	return WatchSurvivors(stateDir)()
@@ -35,7 +53,7 @@ func Survivors(stateDir string) (found []Survivor) {
 func WatchSurvivors(stateDir string) (next func() []Survivor) {
 	guarded := socketNotes(stateDir)
 	return func() (found []Survivor) {
-		guarded = slices.DeleteFunc(guarded, func(note socketNote) bool {
+		guarded = slices.DeleteFunc(guarded, func(note SocketNote) bool {
 			hasEnded := !note.isGuarded()
 			if hasEnded {
 				found = append(found, Survivor{note.Instance, note.Socket})
@@ -49,7 +67,7 @@ func WatchSurvivors(stateDir string) (next func() []Survivor) {
 
 // isGuarded reports whether the guard of the socket record's command still runs. A guard that has ended keeps its name until its member reaps it,
 // but not its arguments. If no file descriptor is free, the guard is taken to be running.
-func (n socketNote) isGuarded() bool {
+func (n SocketNote) isGuarded() bool {
 	name, noName := os.ReadFile(fmt.Sprintf("/proc/%d/comm", n.Guard))
 	args, noArgs := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", n.Guard))
 	if err := errors.Join(noName, noArgs); errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
@@ -58,25 +76,25 @@ func (n socketNote) isGuarded() bool {
 	return strings.HasPrefix(string(name), "osproc-") && len(args) > 0
 }
 
-func (n socketNote) path(stateDir string) string {
+func (n SocketNote) path(stateDir string) string {
 	return filepath.Join(stateDir, socketPrefix+n.Socket.Inode)
 }
 
-// store needs no sync, since no socket outlasts its machine's crash.
-func (n socketNote) store(stateDir string) error {
+// Store needs no sync, since no socket outlasts its machine's crash.
+func (n SocketNote) Store(stateDir string) error {
 	if err := os.MkdirAll(stateDir, 0o700); err != nil {
 		return err
 	}
 	text, err := json.Marshal(n)
-	if err = errors.Join(err, checkPrivate(stateDir)); err != nil {
+	if err = errors.Join(err, CheckPrivate(stateDir)); err != nil {
 		return err
 	}
 	return os.WriteFile(n.path(stateDir), text, 0o600)
 }
 
 // socketNotes returns the socket records in a directory.
-func socketNotes(stateDir string) (notes []socketNote) {
-	if checkPrivate(stateDir) != nil {
+func socketNotes(stateDir string) (notes []SocketNote) {
+	if CheckPrivate(stateDir) != nil {
 		return nil
 	}
 	files, _ := os.ReadDir(stateDir)
@@ -84,7 +102,7 @@ func socketNotes(stateDir string) (notes []socketNote) {
 		if !strings.HasPrefix(file.Name(), socketPrefix) {
 			continue
 		}
-		var note socketNote
+		var note SocketNote
 		text, err := os.ReadFile(filepath.Join(stateDir, file.Name()))
 		if err == nil && json.Unmarshal(text, &note) == nil { // else an instance is writing it
 			notes = append(notes, note)
@@ -93,8 +111,8 @@ func socketNotes(stateDir string) (notes []socketNote) {
 	return notes
 }
 
-// listeningNotes returns the socket records whose sockets still listen, and removes the others.
-func listeningNotes(stateDir string) (notes []socketNote) {
+// ListeningNotes returns the socket records whose sockets still listen, and removes the others.
+func ListeningNotes(stateDir string) (notes []SocketNote) {
 	all := socketNotes(stateDir)
 	listening := listener.All()
 	for _, note := range all {

@@ -1,16 +1,20 @@
-package osproc
+package procguard
 
 import (
+	"os"
+
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"golang.org/x/sys/unix"
 )
 
 // A duty is what the arguments of a guard ask for.
 type duty struct {
 	as      string // settings of the command's process; empty: those of the guard
 	config  string // directory of its configuration; empty: it has none
-	around  around
+	around  Around
 	command []string
 }
 
@@ -18,13 +22,13 @@ type duty struct {
 func dutyOf(args []string) (d duty, err error) {
 	for ; len(args) > 1 && args[0] != "--"; args = args[2:] {
 		switch args[0] {
-		case argAs:
+		case ArgAs:
 			d.as = args[1]
-		case argConfig:
+		case ArgConfig:
 			d.config = args[1]
-		case argAround:
+		case ArgAround:
 			if err := json.Unmarshal([]byte(args[1]), &d.around); err != nil {
-				return d, fmt.Errorf("%s %s: %w", argAround, args[1], err)
+				return d, fmt.Errorf("%s %s: %w", ArgAround, args[1], err)
 			}
 		default:
 			return d, fmt.Errorf("unknown argument %q", args[0])
@@ -37,4 +41,17 @@ func dutyOf(args []string) (d duty, err error) {
 		return d, errors.New("no command")
 	}
 	return d, nil
+}
+
+// keepConfig keeps the directory of a configuration while its command runs, also from who clears away old temporary files: systemd-tmpfiles
+// leaves a locked directory alone. The function that it returns removes it, also if the member has died.
+func keepConfig(dir string) (remove func()) {
+	open, err := os.Open(dir)
+	if err == nil {
+		_ = unix.Flock(int(open.Fd()), unix.LOCK_SH)
+	}
+	return func() {
+		_ = os.RemoveAll(dir)
+		open.Close()
+	}
 }

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"cmp"
@@ -12,25 +12,25 @@ const (
 	maxReport = 4096 // of what a probe prints
 )
 
-// selfExe is the running program. As a command, its first argument says what it is.
-const selfExe = "/proc/self/exe"
+// SelfExe is the running program. As a command, its first argument says what it is.
+const SelfExe = "/proc/self/exe"
 
-// nameOf is what logs and errors call a command.
-func nameOf(command []string) string {
-	if command[0] == selfExe && len(command) > 1 {
+// NameOf is what logs and errors call a command.
+func NameOf(command []string) string {
+	if command[0] == SelfExe && len(command) > 1 {
 		return command[1]
 	}
 	return command[0]
 }
 
-// last keeps the end of what is written to it.
-type last struct {
+// Last keeps the end of what is written to it.
+type Last struct {
 	mu    sync.Mutex
 	limit int // zero: maxSaid
 	text  []byte
 }
 
-func (l *last) Write(text []byte) (int, error) {
+func (l *Last) Write(text []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.text = append(l.text, text...)
@@ -40,26 +40,26 @@ func (l *last) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-func (l *last) String() string {
+func (l *Last) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return strings.Join(strings.Fields(strings.ToValidUTF8(string(l.text), "")), " ")
 }
 
-// first keeps the beginning of what is written to it: one byte more than a report may have.
-type first struct {
+// First keeps the beginning of what is written to it: one byte more than a report may have.
+type First struct {
 	mu   sync.Mutex
 	text []byte
 }
 
-func (f *first) Write(text []byte) (int, error) {
+func (f *First) Write(text []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.text = append(f.text, text[:min(len(text), maxReport+1-len(f.text))]...)
 	return len(text), nil
 }
 
-func (f *first) String() string {
+func (f *First) String() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return string(f.text)

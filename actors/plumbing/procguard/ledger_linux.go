@@ -1,10 +1,10 @@
-package osproc
+package procguard
 
 import (
 	"os"
 	"time"
 
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
+	"github.com/gendac/gendac/actors/internal/tree"
 )
 
 // Ledger returns the file in which the guards of this process record what they run. A supervisor that outlives the process inherits it and

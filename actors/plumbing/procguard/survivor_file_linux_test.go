@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"net"
@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/gendac/gendac/actors/osproc/internal/listener"
+	"github.com/gendac/gendac/actors/internal/listener"
 )
 
 // noteListener opens a socket, and stores its record.
@@ -23,7 +23,7 @@ func noteListener(t *testing.T, dir, instance string, guard int) net.Listener {
 		if socket.Addr.String() != l.Addr().String() {
 			continue
 		}
-		if err := (socketNote{instance, socket, guard}).store(dir); err != nil {
+		if err := (SocketNote{instance, socket, guard}).Store(dir); err != nil {
 			t.Fatal(err)
 		}
 	}

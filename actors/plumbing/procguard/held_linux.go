@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"errors"
@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/osproc/internal/tree"
-	"github.com/gendac/gendac/actors/osproc/internal/vip"
+	"github.com/gendac/gendac/actors/internal/tree"
+	"github.com/gendac/gendac/actors/internal/vip"
 )
 
 // announcements are how often an address is announced: with each renewal, so for some seconds.
@@ -39,7 +39,7 @@ func (g *guard) begin(d duty, own []string) error {
 		}
 	}
 	if d.around.VIP != nil && !d.around.Roles {
-		if err := g.hold(d.around.VIP, time.Duration(max(d.around.Lease, g.until-sinceBoot()))); err != nil {
+		if err := g.hold(d.around.VIP, time.Duration(max(d.around.Lease, g.until-SinceBoot()))); err != nil {
 			return err
 		}
 	}
@@ -72,9 +72,9 @@ func (g *guard) setUp(command []string) error {
 	standby := g.until == 0 && !g.duty.around.Roles
 	g.notSetUp = status == CannotStartStatus || (standby && status != killed)
 	if status == CannotStartStatus {
-		return fmt.Errorf("on_start: %s ended: %w", nameOf(command), app.ErrCannotStart)
+		return fmt.Errorf("on_start: %s ended: %w", NameOf(command), app.ErrCannotStart)
 	}
-	return fmt.Errorf("on_start: %s ended: exit status %d", nameOf(command), status)
+	return fmt.Errorf("on_start: %s ended: exit status %d", NameOf(command), status)
 }
 
 func (g *guard) hold(v *VIP, lease time.Duration) error {
@@ -89,7 +89,7 @@ func (g *guard) hold(v *VIP, lease time.Duration) error {
 		return fmt.Errorf("vip %s: %w", v.Address, err)
 	}
 	g.address = &held{Address: address, name: v.Address.String(), calls: announcements}
-	if err := g.address.keep(time.Duration(g.until - sinceBoot())); err != nil {
+	if err := g.address.keep(time.Duration(g.until - SinceBoot())); err != nil {
 		_ = g.address.release()
 		return err
 	}

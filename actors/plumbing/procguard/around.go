@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"encoding/json"
@@ -7,14 +7,14 @@ import (
 	"github.com/gendac/gendac/actors/app"
 )
 
-// A VIP is an address that moves with the active instance, for clients that know one address.
+// A VIP has the fields of osproc.VIP.
 type VIP struct {
 	Address   netip.Prefix `json:"address"`
-	Interface string       `json:"interface,omitempty"` // empty: the one whose network the address belongs to
+	Interface string       `json:"interface,omitempty"`
 }
 
-// around is what the guard does beside running the command. It travels as an argument of the guard.
-type around struct {
+// Around is what the guard does beside running the command. It travels as an argument of the guard.
+type Around struct {
 	Start  []string `json:"start,omitempty"`  // runs to its end before anything else
 	VIP    *VIP     `json:"vip,omitempty"`    // held while the command runs; nil: none
 	Stop   []string `json:"stop,omitempty"`   // runs once the command has ended
@@ -23,32 +23,35 @@ type around struct {
 	Lease  int64    `json:"lease,omitempty"`  // nanoseconds that were left of it at the start
 	Obeyed bool     `json:"obeyed,omitempty"` // for undo: the command ended when it was asked to
 	Roles  bool     `json:"roles,omitempty"`  // the command starts as a standby; the deadline and VIP come with its promotion
-	Order  *order   `json:"order,omitempty"`  // nil: the unit is not ordered
+	Order  *Order   `json:"order,omitempty"`  // nil: the unit is not ordered
 }
 
-// order is an app.Order, and the unit that it is about.
-type order struct {
+// Order is an app.Order, and the unit that it is about.
+type Order struct {
 	app.Order
 	Unit string // with the member's name: members can share a process
 }
 
-// none says whether nothing is left to do when the command has ended.
-func (a around) none() bool {
+// None says whether nothing is left to do when the command has ended.
+func (a Around) None() bool {
 	return len(a.Start) == 0 && len(a.Stop) == 0 && len(a.Lost) == 0 && a.VIP == nil && !a.Roles && a.Order == nil
 }
 
 // last is what runs in the end, and its name in the specification.
-func (a around) last(obeyed bool) (name string, command []string) {
+func (a Around) last(obeyed bool) (name string, command []string) {
 	if obeyed || len(a.Lost) == 0 {
 		return "on_stop", a.Stop
 	}
 	return "on_lost", a.Lost
 }
 
-func (a around) String() string {
+func (a Around) String() string {
 	text, err := json.Marshal(a)
 	if err != nil {
 		panic(err) // texts and numbers only
 	}
 	return string(text)
 }
+
+// CannotStartStatus is osproc.CannotStartStatus.
+const CannotStartStatus = 78

@@ -1,4 +1,4 @@
-package osproc
+package procguard
 
 import (
 	"fmt"
