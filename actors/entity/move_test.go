@@ -21,7 +21,6 @@ import (
 type tampered struct {
 	*storetest.Memory
 	onExport atomic.Pointer[func()]
-	onImport atomic.Pointer[func()]
 	lateness atomic.Int64 // the next Import fails, and arrives after so long
 }
 
@@ -35,9 +34,6 @@ func (s *tampered) Export(ctx context.Context, groups []string, yield func(stora
 }
 
 func (s *tampered) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
-	if f := s.onImport.Load(); f != nil {
-		(*f)()
-	}
 	if late := time.Duration(s.lateness.Swap(0)); late > 0 {
 		time.AfterFunc(late, func() { _ = s.Memory.Import(context.WithoutCancel(ctx), owner, items) })
 		return errors.New("connection reset")

@@ -55,7 +55,7 @@ type turnRow struct {
 	At      int    `json:"at"`    // where its state begins among the records, from 1
 	State   int    `json:"state"` // its length
 	Machine int    `json:"machine"`
-	Steps   []step `json:"steps,omitempty"` // only for the schema of release 0.4
+	Steps   []step `json:"steps,omitempty"` // only for the first schema
 }
 
 // impatiently is a condition that always holds. If $4 is true, it keeps the transaction from waiting long for a lock: one turn
@@ -66,7 +66,7 @@ const (
 	commitTurns = `SELECT gendac_entity_commit_v2($1::text::json, $2, nullif($3::text, 'null')::json) WHERE ` + durably + ` AND ` + impatiently +
 		` AND ` + sameMessages
 
-	// commitFormerTurns is for the schema of release 0.4. Any condition that does not hold raises an error.
+	// commitFormerTurns is for the first schema. Any condition that does not hold raises an error.
 	commitFormerTurns = `SELECT string_agg(gendac_entity_commit_v1(unit, epoch, "group", decode(key, 'base64'), version, write,
 			substr($2::bytea, at, state), substr($2::bytea, at + state, machine), coalesce(steps, '[]'))::text, ',')
 		FROM json_to_recordset($1::text::json)

@@ -11,7 +11,7 @@ const (
 	sameMessages = `($5::text = 'null' OR ` + onPrimary + ` AND $6::bytea = (SELECT string_agg(o_body, ''::bytea ORDER BY o_read)
 		FROM gendac_entity_read_v1($5::text::json)))`
 
-	// sameFormerMessages is sameMessages for the schema of release 0.4.
+	// sameFormerMessages is sameMessages for the first schema.
 	sameFormerMessages = `($5::text = 'null' OR ` + onPrimary + ` AND $6::bytea = (SELECT string_agg(m.body, ''::bytea ORDER BY r.n)
 		FROM json_to_recordset($5::text::json) AS r (n int, "group" text, key text, due bigint, ref bigint), LATERAL (SELECT body
 			FROM gendac_entity_message WHERE grp = r."group" AND key = decode(r.key, 'base64') AND due = r.due AND ref = r.ref + 1 LIMIT 1) m))`

@@ -22,8 +22,8 @@ type schemaState struct {
 	isUsed  bool            // a unit has opened it
 	epoch   sql.Null[int64] // of the unit that asks
 
-	isCurrent bool // it has the functions that the schema of release 0.4 lacks
-	listsIDs  bool // the schema has the function for ReplyIDs, which release 0.5 lacks
+	isCurrent bool // it has the functions that the first schema lacks
+	listsIDs  bool // the schema has the function for ReplyIDs
 	mayStore  bool // the role has the grants without which no state can be stored
 }
 
@@ -114,7 +114,7 @@ func (s *Store) create(ctx context.Context, owner storage.Owner, tenant storage.
 	return state, err
 }
 
-// isFreeFor reports whether a cluster may make the schema its own. One that release 0.4 has used names no cluster, and goes to the cluster
+// isFreeFor reports whether a cluster may make the schema its own. One that has data and names no cluster goes to the cluster
 // that has used it.
 func (state schemaState) isFreeFor(tenant storage.Tenant) bool {
 	return !state.cluster.Valid && (!state.isUsed || slices.Contains(tenant.Knows, state.name))

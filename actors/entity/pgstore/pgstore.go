@@ -52,7 +52,7 @@ type Store struct {
 	locks    *lockWaits
 
 	opened                       *sync.Map   // the int64 epoch of each unit's latest Open, by its name
-	isCurrent                    atomic.Bool // the latest Open has found the functions that the schema of release 0.4 lacks
+	isCurrent                    atomic.Bool // the latest Open has found the functions that the first schema lacks
 	listsIDs                     atomic.Bool // the latest Open has found the function for ReplyIDs
 	hasOpened                    atomic.Bool // an Open has succeeded
 	isDiallingLong, isInspecting atomic.Bool

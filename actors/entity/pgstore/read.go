@@ -56,7 +56,7 @@ func (s *Store) Reply(ctx context.Context, of storage.Address, id string) ([]byt
 	return rows[0].body, nil
 }
 
-// ReplyIDs implements storage.IDLister. In a schema from before release 0.6 it lists nothing, until Schema has been run again.
+// ReplyIDs implements storage.IDLister. In a schema without the function for that, it lists nothing, until Schema has been run again.
 func (s *Store) ReplyIDs(ctx context.Context, of storage.Address, limit int) (ids []string, isAll bool, err error) {
 	if !s.listsIDs.Load() {
 		return nil, false, nil
@@ -140,7 +140,7 @@ func answerAll(ctx context.Context, conn *sql.Conn, statement string, reads []*r
 	return rows.Err()
 }
 
-// readFormer is for the schema of release 0.4, where each read is a statement.
+// readFormer is for the first schema, where each read is a statement.
 func (s *Store) readFormer(ctx context.Context, r *read) ([]row, error) {
 	statement, args := r.formerQuery()
 	scan := func(rows *sql.Rows) (found row, err error) {

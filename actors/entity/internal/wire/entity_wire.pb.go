@@ -189,7 +189,7 @@ type Reply struct {
 	Type    string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"` // of body; empty: nil
 	Body    []byte                 `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
 	Error   []byte                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"` // as process.MarshalError writes it
-	// Only a remembered reply has these, and not if release 0.3 has stored it.
+	// Only a remembered reply has these, and a stored one may lack them.
 	Request       []byte `protobuf:"bytes,5,opt,name=request,proto3" json:"request,omitempty"` // a digest of the request
 	At            int64  `protobuf:"varint,6,opt,name=at,proto3" json:"at,omitempty"`          // when it was stored, in microseconds of Unix time
 	Took          int64  `protobuf:"varint,7,opt,name=took,proto3" json:"took,omitempty"`      // nanoseconds for which the unit has had the call; 0 if it does not measure that, and in a remembered reply
@@ -404,9 +404,9 @@ type Durable struct {
 	Message       *Value                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	Every         int64                  `protobuf:"varint,2,opt,name=every,proto3" json:"every,omitempty"`  // nanoseconds between repetitions; 0: it is not repeated
 	Trace         []byte                 `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`   // as in Request
-	Id            []byte                 `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`         // random; empty if release 0.4 has sent the message
-	Sent          uint64                 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`    // in microseconds of Unix time; 0 if release 0.4 has sent the message
-	First         uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"` // when a repeated message was first due, like sent; 0 if release 0.7 has sent the message
+	Id            []byte                 `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`         // random; a stored message may have none
+	Sent          uint64                 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`    // in microseconds of Unix time; 0 in a message stored without it
+	First         uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"` // when a repeated message was first due, like sent; 0 in a message stored without it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
