@@ -21,6 +21,9 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
+// No test may get the main thread: the runtime cannot end it, and /proc/net would go on showing the network that the test has left it in.
+func init() { runtime.LockOSThread() }
+
 // inItsOwnNetwork gives this test, and all that it starts, a network with one interface.
 func inItsOwnNetwork(t *testing.T, device string) {
 	t.Helper()
