@@ -73,7 +73,7 @@ func openBank(t *testing.T) string {
 	rig.Check(t, err)
 	var n *node.Node
 	for _, name := range []string{"b1", "a1"} {
-		apps := app.Registry{"wallet": entity.App(genserver.Props(func() genserver.Server { return &wallet{} }), entity.Config{Attempts: 3})}
+		apps := app.Registry{"wallet": entity.OfProps("", genserver.Props(func() genserver.Server { return &wallet{} }), entity.Config{Attempts: 3}).App()}
 		started, err := node.Start(node.Config{Name: name, Spec: s, Apps: apps, InMemory: true, Admin: "127.0.0.1:0"})
 		rig.Check(t, err)
 		t.Cleanup(func() { _ = started.Stop(context.Background(), node.Force()) }) // the last of two has no majority

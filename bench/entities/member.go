@@ -185,7 +185,7 @@ groups: [{name: %s, copies: %d, run: [clock]}]`, ports[0], ports[1], ports[2], g
 	return node.Start(node.Config{
 		Name: name, Spec: what, DataDir: filepath.Join(dir, name), Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 		Admin: "127.0.0.1:0",
-		Apps:  app.Registry{"clock": entity.App(genserver.Props(func() genserver.Server { return &clock{} }), config)},
+		Apps:  app.Registry{"clock": entity.OfProps("", genserver.Props(func() genserver.Server { return &clock{} }), config).App()},
 	})
 }
 

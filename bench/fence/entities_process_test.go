@@ -22,6 +22,7 @@ import (
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/gdict"
@@ -54,7 +55,7 @@ type soleInstance struct {
 func (soleInstance) AnswersCalls() {}
 
 func (i soleInstance) Receive(c actor.Context) {
-	if through, is := c.Message().(*active.Message); is {
+	if through, is := c.Message().(*doors.Message); is {
 		if msg, ok := through.Take(); ok {
 			i.app.Receive(i.role, msg)
 		}
@@ -119,7 +120,7 @@ func startWallets(t *testing.T, db *sql.DB, p *provider) *entity.Group {
 	wallets := kind.App()()
 	rig.Check(t, wallets.Start(role, app.Start{Role: app.Active, Epoch: 1}))
 	pid := m.system.Root.Spawn(actor.PropsFromProducer(func() actor.Actor { return soleInstance{wallets, role} }))
-	shut := active.Open(m.system, "wallets/wallet", 1, role, pid)
+	shut := doors.Open(m.system, "wallets/wallet", 1, role, pid)
 	t.Cleanup(func() {
 		leave()
 		shut()

@@ -14,11 +14,12 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/bench/rig"
 )
 
 var (
-	firstOwner = entity.Owner{Group: "wallets", Unit: "wallets/1", Epoch: 5}
+	firstOwner = storage.Owner{Group: "wallets", Unit: "wallets/1", Epoch: 5}
 	annWallet  = entity.Address{Group: "wallets", Key: "ann"}
 )
 
@@ -49,19 +50,19 @@ func begin(t *testing.T, db *sql.DB, statement string) *sql.Tx {
 	return tx
 }
 
-func openAs(t *testing.T, store entity.Store, owner entity.Owner, tenant entity.Tenant) (string, error) {
-	return store.Open(entity.WithTenant(t.Context(), tenant), owner)
+func openAs(t *testing.T, store entity.Store, owner storage.Owner, tenant storage.Tenant) (string, error) {
+	return store.Open(storage.WithTenant(t.Context(), tenant), owner)
 }
 
-func openWithin(t *testing.T, limit time.Duration, store entity.Store, owner entity.Owner) error {
+func openWithin(t *testing.T, limit time.Duration, store entity.Store, owner storage.Owner) error {
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
 	_, err := store.Open(ctx, owner)
 	return err
 }
 
-func put(ctx context.Context, store entity.Store, owner entity.Owner, key string) error {
-	_, err := store.Commit(ctx, owner, entity.Change{Key: key, Write: true, Record: entity.Record{State: []byte("1")}})
+func put(ctx context.Context, store entity.Store, owner storage.Owner, key string) error {
+	_, err := store.Commit(ctx, owner, storage.Change{Key: key, Write: true, Record: storage.Record{State: []byte("1")}})
 	return err
 }
 
@@ -96,12 +97,12 @@ func anotherCluster(t *testing.T, source string) {
 	db := connect(t, source+" search_path=production")
 	execute(t, db, "CREATE SCHEMA production", "CREATE SCHEMA staging")
 	production, staging := pgstore.New(db), pgstore.New(connect(t, source+" search_path=staging,production"))
-	name, err := openAs(t, production, firstOwner, entity.Tenant{Cluster: 1})
+	name, err := openAs(t, production, firstOwner, storage.Tenant{Cluster: 1})
 	wantError(t, err, nil, "")
 
 	later := firstOwner
 	later.Epoch++
-	_, refusal := openAs(t, staging, later, entity.Tenant{Cluster: 2, Knows: []string{name}})
+	_, refusal := openAs(t, staging, later, storage.Tenant{Cluster: 2, Knows: []string{name}})
 	wantError(t, refusal, entity.ErrUnavailable, "the schema production belongs to another cluster")
 	wantError(t, put(t.Context(), staging, later, "ann"), entity.ErrConflict, "")
 	wantError(t, put(t.Context(), production, firstOwner, "ann"), nil, "")
@@ -109,10 +110,10 @@ func anotherCluster(t *testing.T, source string) {
 	_, handOver, _ := strings.Cut(refusal.Error(), "run: ")
 	execute(t, db, handOver)
 	wantError(t, put(t.Context(), production, firstOwner, "bob"), entity.ErrConflict, "")
-	_, err = openAs(t, production, firstOwner, entity.Tenant{Cluster: 1, Expects: name})
+	_, err = openAs(t, production, firstOwner, storage.Tenant{Cluster: 1, Expects: name})
 	wantError(t, err, entity.ErrUnavailable, "another cluster")
-	earlier := entity.Owner{Group: "wallets", Unit: firstOwner.Unit, Epoch: 1}
-	_, err = openAs(t, staging, earlier, entity.Tenant{Cluster: 2})
+	earlier := storage.Owner{Group: "wallets", Unit: firstOwner.Unit, Epoch: 1}
+	_, err = openAs(t, staging, earlier, storage.Tenant{Cluster: 2})
 	wantError(t, errors.Join(err, put(t.Context(), staging, earlier, "bob")), nil, "")
 }
 
@@ -123,15 +124,15 @@ func schemaOfRelease(t *testing.T, source string) {
 	var name, id string
 	err := db.QueryRowContext(t.Context(), `SELECT name, convert_from(id, 'UTF8') FROM gendac_entity_store, gendac_entity_reply WHERE key = 'ann'`).Scan(&name, &id)
 	wantError(t, err, nil, "")
-	store, owner := pgstore.New(db), entity.Owner{Group: "wallets", Unit: "wallets/1", Epoch: 1 << 60}
+	store, owner := pgstore.New(db), storage.Owner{Group: "wallets", Unit: "wallets/1", Epoch: 1 << 60}
 
-	_, err = openAs(t, store, owner, entity.Tenant{Cluster: 2})
+	_, err = openAs(t, store, owner, storage.Tenant{Cluster: 2})
 	wantError(t, err, entity.ErrUnavailable, "another cluster")
-	opened, err1 := openAs(t, store, owner, entity.Tenant{Cluster: 1, Knows: []string{name}})
+	opened, err1 := openAs(t, store, owner, storage.Tenant{Cluster: 1, Knows: []string{name}})
 	record, err2 := store.Load(t.Context(), annWallet)
 	reply, err3 := store.Reply(t.Context(), annWallet, id)
-	inbox, err4 := store.Inbox(t.Context(), entity.InboxQuery{To: entity.Address{Group: "orders", Key: "o1"}, Until: time.Now().AddDate(200, 0, 0), Limit: 9})
-	_, err5 := store.Commit(t.Context(), owner, entity.Change{Key: "ann", Write: true, Record: entity.Record{State: []byte("1"), Version: record.Version}})
+	inbox, err4 := store.Inbox(t.Context(), storage.InboxQuery{To: entity.Address{Group: "orders", Key: "o1"}, Until: time.Now().AddDate(200, 0, 0), Limit: 9})
+	_, err5 := store.Commit(t.Context(), owner, storage.Change{Key: "ann", Write: true, Record: storage.Record{State: []byte("1"), Version: record.Version}})
 	if err := errors.Join(err1, err2, err3, err4, err5); err != nil || opened != name || string(record.State) != "500" || reply == nil || len(inbox) != 1 {
 		t.Errorf("%q has %q, the reply %q and the messages %v; %v", opened, record.State, reply, inbox, err)
 	}
@@ -140,9 +141,9 @@ func schemaOfRelease(t *testing.T, source string) {
 func restored(t *testing.T, source string) {
 	db := newSchema(t, source)
 	store := pgstore.New(db)
-	name, err := openAs(t, store, firstOwner, entity.Tenant{Cluster: 1})
+	name, err := openAs(t, store, firstOwner, storage.Tenant{Cluster: 1})
 	wantError(t, err, nil, "")
-	tenant := entity.Tenant{Cluster: 1, Expects: name}
+	tenant := storage.Tenant{Cluster: 1, Expects: name}
 
 	execute(t, db, "ALTER TABLE gendac_entity_store RENAME TO dropped")
 	_, err = openAs(t, store, firstOwner, tenant)
@@ -160,7 +161,7 @@ func fewGrants(t *testing.T, source string) {
 	admin := connect(t, source+" search_path=production2")
 	execute(t, admin, "CREATE SCHEMA production2", "CREATE ROLE shop LOGIN", pgstore.Schema(), strings.ReplaceAll(grants, "production", "production2"))
 	store := pgstore.New(connect(t, source+" search_path=production2 user=shop"))
-	_, err := openAs(t, store, firstOwner, entity.Tenant{Cluster: 1})
+	_, err := openAs(t, store, firstOwner, storage.Tenant{Cluster: 1})
 	_, loadErr := store.Load(t.Context(), annWallet)
 	err = errors.Join(err, loadErr, put(t.Context(), store, firstOwner, "ann"), store.Redact(t.Context(), firstOwner, "ann", []byte("x")))
 	wantError(t, errors.Join(err, store.Forget(t.Context(), firstOwner, time.Now())), nil, "")

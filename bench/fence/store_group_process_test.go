@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/bench/rig"
 )
@@ -42,7 +43,7 @@ func TestPostgresUnderManyCallers(t *testing.T) {
 	t.Run("a burst after a quiet night", func(t *testing.T) { burst(t, newSchema(t, source)) })
 }
 
-func openedBy(t *testing.T, db *sql.DB, owners ...entity.Owner) *pgstore.Store {
+func openedBy(t *testing.T, db *sql.DB, owners ...storage.Owner) *pgstore.Store {
 	t.Helper()
 	store := pgstore.New(db)
 	for _, owner := range owners {
@@ -69,23 +70,23 @@ func numberFrom(t *testing.T, db *sql.DB, query string) (n int) {
 // ownOutcomes has every fourth turn break a condition. Nothing of it may be stored, and all of the others.
 func ownOutcomes(t *testing.T, db *sql.DB) {
 	const turns = 200
-	other, fenced := entity.Owner{Group: "wallets", Unit: "wallets/2", Epoch: 4}, firstOwner
+	other, fenced := storage.Owner{Group: "wallets", Unit: "wallets/2", Epoch: 4}, firstOwner
 	fenced.Epoch--
 	store := openedBy(t, db, firstOwner, other)
-	for name, spoil := range map[string]func(*entity.Owner, *entity.Change){
+	for name, spoil := range map[string]func(*storage.Owner, *storage.Change){
 		"none":    nil,
-		"epoch":   func(o *entity.Owner, _ *entity.Change) { *o = fenced },
-		"unit":    func(o *entity.Owner, _ *entity.Change) { o.Unit = "wallets/3" },
-		"version": func(_ *entity.Owner, c *entity.Change) { c.Record.Version = 1 << 50 },
-		"message": func(_ *entity.Owner, c *entity.Change) {
-			c.Done = []entity.Handled{{Message: entity.Message{To: annWallet, Ref: "1"}}}
+		"epoch":   func(o *storage.Owner, _ *storage.Change) { *o = fenced },
+		"unit":    func(o *storage.Owner, _ *storage.Change) { o.Unit = "wallets/3" },
+		"version": func(_ *storage.Owner, c *storage.Change) { c.Record.Version = 1 << 50 },
+		"message": func(_ *storage.Owner, c *storage.Change) {
+			c.Done = []storage.Handled{{Message: storage.Message{To: annWallet, Ref: "1"}}}
 		},
 	} {
 		atOnce(turns, func(i int) {
-			self, owner := entity.Address{Group: "wallets", Key: fmt.Sprint(name, i)}, []entity.Owner{firstOwner, other}[i%2]
-			change := entity.Change{
-				Key: self.Key, Write: true, Record: entity.Record{State: []byte(self.Key), Machine: []byte(name)},
-				Replies: []entity.Reply{{ID: "id", Value: []byte(self.Key), At: time.Now()}}, Put: []entity.Message{{From: self, To: self, Body: []byte(self.Key)}},
+			self, owner := entity.Address{Group: "wallets", Key: fmt.Sprint(name, i)}, []storage.Owner{firstOwner, other}[i%2]
+			change := storage.Change{
+				Key: self.Key, Write: true, Record: storage.Record{State: []byte(self.Key), Machine: []byte(name)},
+				Replies: []storage.Reply{{ID: "id", Value: []byte(self.Key), At: time.Now()}}, Put: []storage.Message{{From: self, To: self, Body: []byte(self.Key)}},
 			}
 			want, wantErr := strings.Repeat(self.Key, 3)+name, error(nil)
 			if spoil != nil && i%4 == 0 {
@@ -96,7 +97,7 @@ func ownOutcomes(t *testing.T, db *sql.DB) {
 			wantError(t, err, wantErr, "")
 			record, err1 := store.Load(t.Context(), self)
 			reply, err2 := store.Reply(t.Context(), self, "id")
-			inbox, err3 := store.Inbox(t.Context(), entity.InboxQuery{To: self, Until: time.Now(), Limit: 9})
+			inbox, err3 := store.Inbox(t.Context(), storage.InboxQuery{To: self, Until: time.Now(), Limit: 9})
 			got := string(record.State) + string(reply)
 			for _, m := range inbox {
 				got += string(m.Body)
@@ -115,8 +116,8 @@ func ownOutcomes(t *testing.T, db *sql.DB) {
 func reusedReferences(t *testing.T, db *sql.DB) {
 	const keys = 100
 	store := openedBy(t, db, firstOwner)
-	inbox := func(i int) []entity.Message {
-		page, err := store.Inbox(t.Context(), entity.InboxQuery{To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Until: time.Now(), Limit: 9})
+	inbox := func(i int) []storage.Message {
+		page, err := store.Inbox(t.Context(), storage.InboxQuery{To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Until: time.Now(), Limit: 9})
 		wantError(t, err, nil, "")
 		return page
 	}
@@ -124,27 +125,27 @@ func reusedReferences(t *testing.T, db *sql.DB) {
 	send := func(bodies ...string) {
 		execute(t, db, "DELETE FROM gendac_entity_message", "ALTER SEQUENCE gendac_entity_number RESTART")
 		for i := range keys {
-			m := entity.Message{From: annWallet, To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Body: []byte(bodies[i%len(bodies)])}
+			m := storage.Message{From: annWallet, To: entity.Address{Group: "wallets", Key: strconv.Itoa(i)}, Body: []byte(bodies[i%len(bodies)])}
 			if i%4 > 1 {
 				m.Name, m.Due = "repeated", due
 			}
-			_, err := store.Commit(t.Context(), firstOwner, entity.Change{Key: "ann", Put: []entity.Message{m}})
+			_, err := store.Commit(t.Context(), firstOwner, storage.Change{Key: "ann", Put: []storage.Message{m}})
 			wantError(t, err, nil, "")
 		}
 	}
 	send("first")
-	read := make([]entity.Message, keys)
+	read := make([]storage.Message, keys)
 	for i := range read {
 		read[i] = inbox(i)[0]
 	}
 	send("first", "other")
 	atOnce(keys, func(i int) {
-		done := entity.Handled{Message: read[i]}
+		done := storage.Handled{Message: read[i]}
 		done.Message.Body = []byte("as a wrapper of the store has decrypted it")
 		if read[i].Name != "" {
 			done.Again = time.Now().Add(time.Hour).Truncate(time.Second)
 		}
-		_, err := store.Commit(t.Context(), firstOwner, entity.Change{Key: read[i].To.Key, Done: []entity.Handled{done}})
+		_, err := store.Commit(t.Context(), firstOwner, storage.Change{Key: read[i].To.Key, Done: []storage.Handled{done}})
 		wantError(t, err, []error{nil, entity.ErrConflict}[i%2], "")
 		if left := inbox(i); len(left) != i%2 || (len(left) > 0 && left[0].Ref != read[i].Ref) {
 			t.Errorf("after %+v, the inbox has %+v", read[i], left)
@@ -210,23 +211,23 @@ func burst(t *testing.T, db *sql.DB) {
 	store := openedBy(t, db, firstOwner)
 	execute(t, db, "ALTER TABLE gendac_entity_message SET (autovacuum_enabled = off)", "VACUUM ANALYZE gendac_entity_message, gendac_entity_reply, gendac_entity")
 	for _, count := range []int{4, 4, 4, 4, 4, 4, many} {
-		send := entity.Change{Key: "ann"}
+		send := storage.Change{Key: "ann"}
 		for i := range count {
 			to := []entity.Address{annWallet, {Group: "wallets", Key: strconv.Itoa(i)}}[i%2]
-			send.Put = append(send.Put, entity.Message{From: annWallet, To: to, Body: []byte("x")}, entity.Message{From: annWallet, To: annWallet, Name: strconv.Itoa(i), Due: time.Now().Add(time.Hour)})
+			send.Put = append(send.Put, storage.Message{From: annWallet, To: to, Body: []byte("x")}, storage.Message{From: annWallet, To: annWallet, Name: strconv.Itoa(i), Due: time.Now().Add(time.Hour)})
 		}
 		_, err := store.Commit(t.Context(), firstOwner, send)
 		wantError(t, err, nil, "")
 		for i := count - 1; i >= 0; i-- {
 			to, id := send.Put[2*i].To, fmt.Sprint(time.Now().UnixNano(), i)
-			page, err1 := store.Inbox(t.Context(), entity.InboxQuery{To: to, Until: time.Now(), Limit: 1})
+			page, err1 := store.Inbox(t.Context(), storage.InboxQuery{To: to, Until: time.Now(), Limit: 1})
 			_, err2 := store.Reply(t.Context(), to, id)
 			if err := errors.Join(err1, err2); err != nil || len(page) != 1 {
 				t.Fatalf("%v, %v", page, err)
 			}
-			_, err := store.Commit(t.Context(), firstOwner, entity.Change{
-				Key: to.Key, Replies: []entity.Reply{{ID: id, Value: []byte("x"), At: time.Now()}},
-				Done: []entity.Handled{{Message: page[0]}}, Cancel: send.Put[2*i+1 : 2*i+2],
+			_, err := store.Commit(t.Context(), firstOwner, storage.Change{
+				Key: to.Key, Replies: []storage.Reply{{ID: id, Value: []byte("x"), At: time.Now()}},
+				Done: []storage.Handled{{Message: page[0]}}, Cancel: send.Put[2*i+1 : 2*i+2],
 			})
 			wantError(t, err, nil, "")
 		}

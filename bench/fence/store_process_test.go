@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/pgstore"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/bench/rig"
 )
@@ -36,15 +37,15 @@ func TestPostgresIsAStoreOfEntities(t *testing.T) {
 	t.Run("members create the tables at once", func(t *testing.T) { openAtOnce(t, source) })
 	t.Run("Open waits for a commit under way", func(t *testing.T) { openWaits(t, newSchema(t, source)) })
 
-	store, owner, ann := pgstore.New(newSchema(t, source)), entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Address{Group: "g", Key: "ann"}
+	store, owner, ann := pgstore.New(newSchema(t, source)), storage.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Address{Group: "g", Key: "ann"}
 	_, opened := store.Open(t.Context(), owner)
-	version, err := store.Commit(t.Context(), owner, entity.Change{Key: ann.Key, Write: true, Record: entity.Record{State: []byte("1")}})
+	version, err := store.Commit(t.Context(), owner, storage.Change{Key: ann.Key, Write: true, Record: storage.Record{State: []byte("1")}})
 	rig.Check(t, errors.Join(opened, err))
 	crash(func() {
 		if _, err := store.Load(t.Context(), ann); !errors.Is(err, entity.ErrUnavailable) {
 			t.Errorf("a read while the server is down: %v", err)
 		}
-		_, err := store.Commit(t.Context(), owner, entity.Change{Key: ann.Key, Write: true, Record: entity.Record{Version: version}})
+		_, err := store.Commit(t.Context(), owner, storage.Change{Key: ann.Key, Write: true, Record: storage.Record{Version: version}})
 		if !errors.Is(err, entity.ErrUnavailable) {
 			t.Errorf("a commit while the server is down: %v", err)
 		}
@@ -58,11 +59,11 @@ func openAtOnce(t *testing.T, source string) {
 	db := newSchema(t, source)
 	var names [6]string
 	atOnce(len(names), func(i int) {
-		name, err := pgstore.New(db).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1})
+		name, err := pgstore.New(db).Open(t.Context(), storage.Owner{Group: "g", Unit: "g", Epoch: 1})
 		wantError(t, err, nil, "")
 		names[i] = name
 	})
-	other, err := pgstore.New(newSchema(t, source)).Open(t.Context(), entity.Owner{Group: "g", Unit: "g", Epoch: 1})
+	other, err := pgstore.New(newSchema(t, source)).Open(t.Context(), storage.Owner{Group: "g", Unit: "g", Epoch: 1})
 	for _, name := range names {
 		if name != names[0] || name == other || err != nil {
 			t.Fatalf("one store is called %q, another %q, %v", names, other, err)
@@ -72,7 +73,7 @@ func openAtOnce(t *testing.T, source string) {
 
 // openWaits holds a commit up after it has checked its epoch. The successor must not get in before it.
 func openWaits(t *testing.T, db *sql.DB) {
-	former, successor := entity.Owner{Group: "g", Unit: "g", Epoch: 1}, entity.Owner{Group: "g", Unit: "g", Epoch: 2}
+	former, successor := storage.Owner{Group: "g", Unit: "g", Epoch: 1}, storage.Owner{Group: "g", Unit: "g", Epoch: 2}
 	store := openedBy(t, db, former)
 	obstacle := begin(t, db, "LOCK gendac_entity")
 	committed := make(chan error)
@@ -99,11 +100,11 @@ func TestTheSchemaIsRunAgainWithoutWaiting(t *testing.T) {
 func TestViewsShowKeysAndStateAsText(t *testing.T) {
 	t.Parallel()
 	db := newSchema(t, startPostgres(t))
-	store, owner := pgstore.New(db), entity.Owner{Group: "wallets", Unit: "wallets", Epoch: 1}
+	store, owner := pgstore.New(db), storage.Owner{Group: "wallets", Unit: "wallets", Epoch: 1}
 	_, err := store.Open(t.Context(), owner)
 	for key, state := range map[string]string{"ann": `{"Cents":5,"Note":"\u0000\u0000\\u0000"}`, "bø": "\x00v2\n[1]", "c\xff": "\x08\x01"} {
-		reminder := entity.Message{To: entity.Address{Group: "orders", Key: key}, Name: "n", Due: time.Unix(1e9, 0)}
-		_, committed := store.Commit(t.Context(), owner, entity.Change{Key: key, Write: true, Record: entity.Record{State: []byte(state)}, Put: []entity.Message{reminder}})
+		reminder := storage.Message{To: entity.Address{Group: "orders", Key: key}, Name: "n", Due: time.Unix(1e9, 0)}
+		_, committed := store.Commit(t.Context(), owner, storage.Change{Key: key, Write: true, Record: storage.Record{State: []byte(state)}, Put: []storage.Message{reminder}})
 		err = errors.Join(err, committed)
 	}
 	wantError(t, err, nil, "")

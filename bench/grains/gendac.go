@@ -42,7 +42,7 @@ func (c *counter) HandleCall(_ *genserver.Context, _ genserver.From, req any) ge
 func (c *counter) Terminate(*genserver.Context, error) { live.Add(-1) }
 
 func counters(stored bool) func() app.App {
-	return entity.App(genserver.Props(func() genserver.Server { return &counter{stored: stored} }), entity.Config{Idle: time.Hour, Max: *idle + *keys})
+	return entity.OfProps("", genserver.Props(func() genserver.Server { return &counter{stored: stored} }), entity.Config{Idle: time.Hour, Max: *idle + *keys}).App()
 }
 
 // An echoer answers calls itself. It shows what the way to a unit costs without entities.

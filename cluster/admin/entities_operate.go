@@ -78,7 +78,7 @@ func (c Client) Remains(ctx context.Context, group string) (entity.Remains, erro
 	}, err
 }
 
-// Purge makes one step of entity.Purge: call it until it is done. It needs admin access, and fails with ErrConflict while the
+// Purge makes one step of entityhost.Purge: call it until it is done. It needs admin access, and fails with ErrConflict while the
 // specification has the group.
 func (c Client) Purge(ctx context.Context, group string) (isDone bool, err error) {
 	r, err := order(ctx, c, adminv1.NewRecordsClient(c.rpc()).Purge, &adminv1.PurgeRequest{Group: group})

@@ -29,7 +29,7 @@ type drive struct {
 	number  disk.Number
 	stalled time.Time         // until when no write ends
 	slow    time.Duration     // what each write takes; zero unless a fault slows it down
-	owner   *storage          // the latest process
+	owner   *mountedDrive     // the latest process
 	groups  map[string]*drive // the folders of users' groups
 }
 
@@ -53,10 +53,10 @@ func (s *diskSpeed) draw(driveID uint64) (untilDurable, untilKnown time.Duration
 }
 
 // open gives the disk to a process. What an earlier one still writes is lost.
-func (d *drive) open() *storage {
+func (d *drive) open() *mountedDrive {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.owner = &storage{drive: d, lost: make(chan struct{})}
+	d.owner = &mountedDrive{drive: d, lost: make(chan struct{})}
 	return d.owner
 }
 
@@ -81,17 +81,17 @@ func (r *run) driveOf(name string) *drive {
 	return r.drives[name]
 }
 
-// A storage is a drive as one process has it open.
-type storage struct {
+// A mountedDrive is a drive as one process has it open.
+type mountedDrive struct {
 	drive *drive
 	lost  chan struct{} // closed when the process has ended
 }
 
-var _ genleader.Storage = (*storage)(nil)
+var _ genleader.Storage = (*mountedDrive)(nil)
 
-func (s *storage) Log() genleader.Storage { return s }
+func (s *mountedDrive) Log() genleader.Storage { return s }
 
-func (s *storage) Open(group string) (genleader.Storage, error) {
+func (s *mountedDrive) Open(group string) (genleader.Storage, error) {
 	d := s.drive
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -104,14 +104,14 @@ func (s *storage) Open(group string) (genleader.Storage, error) {
 	return d.groups[group].open(), nil
 }
 
-func (s *storage) Number() (disk.Number, error) {
+func (s *mountedDrive) Number() (disk.Number, error) {
 	s.drive.mu.Lock()
 	defer s.drive.mu.Unlock()
 	return s.drive.number, nil
 }
 
 // KeepNumber takes no time: its caller holds a mutex, and virtual time stands still while somebody waits for one.
-func (s *storage) KeepNumber(n disk.Number) error {
+func (s *mountedDrive) KeepNumber(n disk.Number) error {
 	s.drive.mu.Lock()
 	defer s.drive.mu.Unlock()
 	if s.drive.owner != s {
@@ -122,11 +122,11 @@ func (s *storage) KeepNumber(n disk.Number) error {
 }
 
 // KeepSpecification keeps nothing: simulated members always start with a file.
-func (s *storage) KeepSpecification(*store.Specification) error { return nil }
+func (s *mountedDrive) KeepSpecification(*store.Specification) error { return nil }
 
-func (s *storage) ID() uint64 { return s.drive.id }
+func (s *mountedDrive) ID() uint64 { return s.drive.id }
 
-func (s *storage) Load() (*genleader.Stored, error) {
+func (s *mountedDrive) Load() (*genleader.Stored, error) {
 	d := s.drive
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -137,7 +137,7 @@ func (s *storage) Load() (*genleader.Stored, error) {
 }
 
 // write waits for the disk, and then keeps what a process writes, if that has not been killed meanwhile.
-func (s *storage) write(keep func(d *drive) error) error {
+func (s *mountedDrive) write(keep func(d *drive) error) error {
 	d, device := s.drive, cmp.Or(s.drive.parent, s.drive)
 	device.mu.Lock()
 	takes := max(device.slow, time.Until(device.stalled))
@@ -154,7 +154,7 @@ func (s *storage) write(keep func(d *drive) error) error {
 }
 
 // wait returns after a time, or when the process has ended.
-func (s *storage) wait(takes time.Duration) {
+func (s *mountedDrive) wait(takes time.Duration) {
 	if takes > 0 {
 		select {
 		case <-time.After(takes):
@@ -163,7 +163,7 @@ func (s *storage) wait(takes time.Duration) {
 	}
 }
 
-func (s *storage) Save(writes []genleader.Write) error {
+func (s *mountedDrive) Save(writes []genleader.Write) error {
 	return s.write(func(d *drive) error {
 		for _, w := range writes {
 			if w.Snapshot != nil {
@@ -179,7 +179,7 @@ func (s *storage) Save(writes []genleader.Write) error {
 	})
 }
 
-func (s *storage) SaveSnapshot(snapshot *raftpb.Snapshot, image genleader.Image) (size uint64, err error) {
+func (s *mountedDrive) SaveSnapshot(snapshot *raftpb.Snapshot, image genleader.Image) (size uint64, err error) {
 	err = s.write(func(d *drive) error {
 		if err := d.draw(image); err != nil {
 			return err
@@ -200,7 +200,7 @@ func (d *drive) draw(image genleader.Image) error {
 	return nil
 }
 
-func (s *storage) Close() error { return nil }
+func (s *mountedDrive) Close() error { return nil }
 
 // lose is the end of the process that had the disk: what it was writing is lost.
 func (d *drive) lose() {

@@ -45,7 +45,7 @@ func TestAPaymentIsRepeatedByAnotherRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, pay := gendactest.FirstRelease()
-	second := app.Registry{"purse": entity.App(genserver.Props(func() genserver.Server { return &secondPurse{} }), entity.Config{})}
+	second := app.Registry{"purse": entity.OfProps("", genserver.Props(func() genserver.Server { return &secondPurse{} }), entity.Config{}).App()}
 	write := func(ctx context.Context, m *gendactest.Member, id string) error {
 		_, err := pay(ctx, entity.In("purses", m.Active), id)
 		if errors.Is(err, entity.ErrCrashed) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/bench/long"
@@ -29,14 +30,14 @@ func (r *storeRoute) pass(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (r *storeRoute) Open(ctx context.Context, owner entity.Owner) (string, error) {
+func (r *storeRoute) Open(ctx context.Context, owner storage.Owner) (string, error) {
 	if err := r.pass(ctx); err != nil {
 		return "", err
 	}
 	return r.Store.Open(ctx, owner)
 }
 
-func (r *storeRoute) Due(ctx context.Context, q entity.DueQuery) ([]entity.Wake, error) {
+func (r *storeRoute) Due(ctx context.Context, q storage.DueQuery) ([]storage.Wake, error) {
 	if err := r.pass(ctx); err != nil {
 		return nil, err
 	}
@@ -55,7 +56,7 @@ func (b *byMember) Start(ctx *app.Context, s app.Start) error {
 }
 
 func clerks(store entity.Store) func() app.App {
-	return entity.App(genserver.Props(func() genserver.Server { return &officeClerk{mended: &atomic.Bool{}} }), entity.Config{Store: store})
+	return entity.OfProps("", genserver.Props(func() genserver.Server { return &officeClerk{mended: &atomic.Bool{}} }), entity.Config{Store: store}).App()
 }
 
 func (o office) places() (all string) {
@@ -153,7 +154,7 @@ func (p *firstPurse) HandleCall(_ *genserver.Context, _ genserver.From, req any)
 
 // FirstRelease returns the applications and the client of the first release.
 func FirstRelease() (app.Registry, func(context.Context, *entity.Group, string) (int64, error)) {
-	apps := app.Registry{"purse": entity.App(genserver.Props(func() genserver.Server { return &firstPurse{} }), entity.Config{})}
+	apps := app.Registry{"purse": entity.OfProps("", genserver.Props(func() genserver.Server { return &firstPurse{} }), entity.Config{}).App()}
 	return apps, func(ctx context.Context, g *entity.Group, id string) (int64, error) {
 		receipt, err := entity.AskOnce(ctx, g, id, id, firstPayment{Cents: 5})
 		return receipt.Total, err

@@ -218,7 +218,7 @@ groups: [{name: accounts, copies: 4, run: [account], standby: 1}]
 		t.Fatal(err)
 	}
 	props := genserver.Props(func() genserver.Server { return &bankAccount{branch: b} })
-	apps := app.Registry{"account": entity.App(props, entity.Config{Idle: 4 * time.Second, Remember: 20 * time.Second})}
+	apps := app.Registry{"account": entity.OfProps("", props, entity.Config{Idle: 4 * time.Second, Remember: 20 * time.Second}).App()}
 	Run(t, s, apps, append(options, Before(b.reset), Load(50*time.Millisecond, b.deposit), Invariant("the branch", b.verdict))...)
 }
 

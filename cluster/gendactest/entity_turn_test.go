@@ -89,7 +89,7 @@ groups: [{name: clerks, copies: 4, run: [clerk], standby: 1}, {name: others, cop
 		t.Fatal(err)
 	}
 	var mended, begun, done atomic.Bool
-	apps := app.Registry{"clerk": entity.App(genserver.Props(func() genserver.Server { return &officeClerk{mended: &mended} }), entity.Config{})}
+	apps := app.Registry{"clerk": entity.OfProps("", genserver.Props(func() genserver.Server { return &officeClerk{mended: &mended} }), entity.Config{}).App()}
 	Run(t, s, apps, Replay("seed 1\n"+faults), Within(20*time.Second), Load(100*time.Millisecond, func(_ context.Context, m *Member) {
 		if m.Name() == "m1" && !begun.Swap(true) {
 			f(office{m, t, &mended})

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/entity/storetest"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/spec"
@@ -261,7 +262,7 @@ func TestAWorkerFindsStateThatItsStoreLacks(t *testing.T) {
 		for i, op := range []gdict.Op{gdict.Store(key, nil), gdict.Erase(key)} {
 			_, err := p.run.leader().Dict().Txn(context.Background(), gdict.Then(op))
 			actorstest.Sleep(17 * time.Second)
-			lost := entity.Stats(p.named("worker0").system)[0].LostWrites
+			lost := entityhost.Stats(p.named("worker0").system)[0].LostWrites
 			if err != nil || strings.Contains(lost.Why, "without Config.Store") != (i == 0) {
 				t.Errorf("after %v the trouble is %+v: %v", op, lost, err)
 			}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -186,7 +187,7 @@ func (j *judge) awaitEnd(s *stay) {
 		return
 	}
 	within := s.ctx.StopTimeout()
-	if _, isActor := s.app.(app.Relay); isActor { // the wait for its goroutines comes on top
+	if _, isActor := s.app.(appctrl.Relay); isActor { // the wait for its goroutines comes on top
 		within += min(within, 5*time.Second)
 	}
 	time.AfterFunc(within, func() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/gdict"
@@ -87,7 +88,7 @@ func TestTheTypesOfAnActorAreComparedWhenItUsesThem(t *testing.T) {
 		y.wantAlarm("type-changed: .*" + consent)
 		y.want(callUnder(serversOf[meter](y, consent)) == nil, "the consent is ignored")
 
-		y.want(y.store.Purge(context.Background(), entity.Owner{}, "/types") == nil, "the store's copy would correct the planted record")
+		y.want(y.store.Purge(context.Background(), storage.Owner{}, "/types") == nil, "the store's copy would correct the planted record")
 		dict := y.member("front").Dict()
 		for e := range dict.View().Scan(gdict.Range{}) { // as if a former release had had another type
 			if former := strings.Replace(string(e.Value), `".Nudges":"bool"`, `".Nudges":"string"`, 1); former != string(e.Value) {

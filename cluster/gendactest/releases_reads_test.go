@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/bench/long"
 )
 
 // An unwritableStore opens and reads, and refuses every commit.
 type unwritableStore struct{ entity.Store }
 
-func (unwritableStore) Commit(context.Context, entity.Owner, entity.Change) (uint64, error) {
+func (unwritableStore) Commit(context.Context, storage.Owner, storage.Change) (uint64, error) {
 	return 0, errors.Join(entity.ErrUnavailable, errors.New("permission denied"))
 }
 

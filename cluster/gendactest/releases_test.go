@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genserver"
@@ -110,7 +111,7 @@ type fullStore struct {
 	writes atomic.Int64
 }
 
-func (s *fullStore) Commit(ctx context.Context, o entity.Owner, c entity.Change) (uint64, error) {
+func (s *fullStore) Commit(ctx context.Context, o storage.Owner, c storage.Change) (uint64, error) {
 	if s.writes.Add(1)%10 != 0 {
 		return 0, errors.Join(entity.ErrUnavailable, errors.New("no space left"))
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
@@ -73,7 +74,7 @@ type yardStore struct {
 	isReadOnly atomic.Bool
 }
 
-func (s *yardStore) Commit(ctx context.Context, o entity.Owner, c entity.Change) (uint64, error) {
+func (s *yardStore) Commit(ctx context.Context, o storage.Owner, c storage.Change) (uint64, error) {
 	if s.isReadOnly.Load() {
 		return 0, errors.Join(entity.ErrUnavailable, errors.New("the database is read-only"))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -63,7 +64,7 @@ type checkedTree struct {
 }
 
 func (c checkedTree) Relay(ctx *app.Context, e *actor.MessageEnvelope) {
-	c.App.(app.Relay).Relay(ctx, e)
+	c.App.(appctrl.Relay).Relay(ctx, e)
 }
 
 func (c checkedTree) Health(ctx context.Context) error {

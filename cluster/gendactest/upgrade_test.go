@@ -114,7 +114,7 @@ func (k *keeper) HandleCall(_ *genserver.Context, _ genserver.From, req any) gen
 
 func TestEntitiesKeepNewFieldsThroughARollback(t *testing.T) {
 	release := func(newRecord func() salesRecord) app.Registry {
-		return tills(entity.App(genserver.Props(func() genserver.Server { return &keeper{record: newRecord()} }), entity.Config{}))
+		return tills(entity.OfProps("", genserver.Props(func() genserver.Server { return &keeper{record: newRecord()} }), entity.Config{}).App())
 	}
 	soldThenRefused := 0
 	var sold bool

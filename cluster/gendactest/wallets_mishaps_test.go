@@ -15,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/bench/rig/banktest"
@@ -200,7 +201,7 @@ func (m *mishaps) pending(through *Member) string {
 		left = append(left, fmt.Sprintf("those of the move %+v", move))
 	}
 	if m.hasStore {
-		due, _ := m.store.Due(context.Background(), entity.DueQuery{Group: "wallets", Until: time.Now().Add(time.Hour), Limit: 10})
+		due, _ := m.store.Due(context.Background(), storage.DueQuery{Group: "wallets", Until: time.Now().Add(time.Hour), Limit: 10})
 		for _, w := range due {
 			left = append(left, w.Key)
 		}
@@ -225,7 +226,7 @@ func playChangeOfStore(t *testing.T, seed uint64) {
 	store := &switchedStore{}
 	release := func(store entity.Store) app.Registry {
 		newKeeper := func() genserver.Server { return &keeper{record: &secondRecord{}} }
-		return app.Registry{"wallet": entity.App(genserver.Props(newKeeper), entity.Config{Store: store})}
+		return app.Registry{"wallet": entity.OfProps("", genserver.Props(newKeeper), entity.Config{Store: store}).App()}
 	}
 	write := func(ctx context.Context, m *Member, key string) error {
 		if !slices.ContainsFunc((&Cluster{run: m.run}).Members(), (*Member).Upgraded) || m.run.now() < m.run.opened+time.Duration(seed%5)*time.Second {

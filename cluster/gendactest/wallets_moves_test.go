@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/entity/storage"
 	"github.com/gendac/gendac/actors/entity/storetest"
 	"github.com/gendac/gendac/bench/rig/banktest"
 	"github.com/gendac/gendac/cluster/model"
@@ -54,7 +55,7 @@ func usesStore(view gdict.View) bool {
 // judgeLeftovers fails for anything in the place that the wallets do not use.
 func (m *mishaps) judgeLeftovers(view gdict.View) error {
 	if !usesStore(view) {
-		return m.store.Export(context.Background(), []string{"wallets"}, func(item entity.Item) error {
+		return m.store.Export(context.Background(), []string{"wallets"}, func(item storage.Item) error {
 			return fmt.Errorf("the wallets use the dictionary, and the store has %+v", item)
 		})
 	}
@@ -69,12 +70,12 @@ func (m *mishaps) judgeLeftovers(view gdict.View) error {
 // A slowStore takes some time for each export and import, so that calls meet every phase of a move.
 type slowStore struct{ *switchedStore }
 
-func (s slowStore) Export(ctx context.Context, groups []string, yield func(entity.Item) error) error {
+func (s slowStore) Export(ctx context.Context, groups []string, yield func(storage.Item) error) error {
 	defer time.Sleep(100 * time.Millisecond)
 	return s.switchedStore.Export(ctx, groups, yield)
 }
 
-func (s slowStore) Import(ctx context.Context, owner entity.Owner, items []entity.Item) error {
+func (s slowStore) Import(ctx context.Context, owner storage.Owner, items []storage.Item) error {
 	time.Sleep(100 * time.Millisecond)
 	return s.switchedStore.Import(ctx, owner, items)
 }

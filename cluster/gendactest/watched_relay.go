@@ -4,14 +4,15 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-var _ app.Relay = (*watchedApp)(nil)
+var _ appctrl.Relay = (*watchedApp)(nil)
 
 // Relay keeps sender and header for an application that wants them, such as one of app.Props.
 func (w *watchedApp) Relay(ctx *app.Context, envelope *actor.MessageEnvelope) {
-	if relay, is := w.App.(app.Relay); is {
+	if relay, is := w.App.(appctrl.Relay); is {
 		relay.Relay(ctx, envelope)
 		return
 	}

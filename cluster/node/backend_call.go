@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
 )
@@ -22,10 +23,10 @@ func (b backend) CallEntity(ctx context.Context, call admin.EntityCall) ([]byte,
 
 // HasEntities tells the admin API whether to keep places for callers.
 func (b backend) HasEntities() bool {
-	if !b.Dict().View().Follows(entity.Layout().Root()) { // a thin front end would have to ask
+	if !b.Dict().View().Follows(entitylayout.Root) { // a thin front end would have to ask
 		return true
 	}
-	for range b.Dict().View().OnlyFollowed().Scan(gdict.Range{Prefix: entity.Layout().Root(), Limit: 1}) {
+	for range b.Dict().View().OnlyFollowed().Scan(gdict.Range{Prefix: entitylayout.Root, Limit: 1}) {
 		return true
 	}
 	return false
@@ -60,7 +61,7 @@ func (b backend) entitiesOf(name string) (*entity.Group, error) {
 		return nil, fmt.Errorf("%w: %.200q", admin.ErrUnknownGroup, name)
 	}
 	group, has := b.entities.Load(name)
-	claims := entity.Layout().Root() + name + "/claim/"
+	claims := entitylayout.Root + name + "/claim/"
 	if has && !b.Dict().View().Follows(claims) { // a thin front end does not ask the leader for each call
 		return group.(*entity.Group), nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
@@ -68,5 +69,5 @@ func (b backend) Purge(ctx context.Context, group string) (isDone bool, err erro
 		b.core.Records().CatchUp() // Purge has just brought the dictionary up to date
 		return b.Active(unit)
 	}
-	return entity.Purge(ctx, b.Dict(), find, mayAct, group)
+	return entityhost.Purge(ctx, b.Dict(), find, mayAct, group)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/osproc"
 	"github.com/gendac/gendac/actors/plumbing/clients"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/control/agent"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/driver"
@@ -36,7 +37,7 @@ func (c *Config) runCommands(given Config, outlived *survivors) agent.Preflight 
 	c.Outputs = cmp.Or(c.Outputs, &osproc.Outputs{})
 	given.DataDir = c.DataDir
 	run := commands{c.CommandGuard, c.Outputs, guardsDir(given), outlived.add}
-	outlived.ofFormer = osproc.WatchSurvivors(run.sockets)
+	outlived.ofFormer = procguard.WatchSurvivors(run.sockets)
 	c.guardDir = record.GuardDir{Path: run.sockets, Machine: digestOfID("/etc/machine-id"), Boot: digestOfID("/proc/sys/kernel/random/boot_id")}
 	c.Process = func(a spec.Application) func() app.App {
 		if client := clients.In(a.Command); client != "" && len(a.OnStop)+len(a.OnLost) == 0 {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/operate/recorder"
@@ -17,8 +17,8 @@ func (n *Node) startTelemetry() error {
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: assembly.Severity, Alarms: n.core.CountAlarms, MemberAlarms: n.memberAlarms,
 		SchedulerDelay: process.GateOf(n.system).Delay, SkippedCalls: process.Outcomes(n.system).Skipped,
-		Entities:        func() []entity.GroupStats { return entity.Stats(n.system) },
-		ObserveEntities: func(o entity.Observer) func() { return entity.Observe(n.system, o) },
+		Entities:        func() []entityhost.GroupStats { return entityhost.Stats(n.system) },
+		ObserveEntities: func(o entityhost.Observer) func() { return entityhost.Observe(n.system, o) },
 	})
 }
 

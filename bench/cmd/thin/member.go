@@ -71,7 +71,7 @@ func start(o options, log io.Writer) (*node.Node, error) {
 	}
 	apps := app.Registry{"counter": func() app.App { return idler{} }}
 	if o.Entities {
-		apps["counter"] = entity.App(genserver.Props(func() genserver.Server { return &counter{} }), entity.Config{})
+		apps["counter"] = entity.OfProps("", genserver.Props(func() genserver.Server { return &counter{} }), entity.Config{}).App()
 	}
 	cfg := node.Config{
 		Spec: what, Type: o.Type, Name: o.Name, Bind: o.Bind, InMemory: true, Apps: apps, Logger: slog.New(slog.NewTextHandler(log, nil)),

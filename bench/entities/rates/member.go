@@ -149,7 +149,7 @@ func (s settings) start() (*node.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		apps[group] = entity.App(genserver.Props(func() genserver.Server { return &account{} }), config)
+		apps[group] = entity.OfProps("", genserver.Props(func() genserver.Server { return &account{} }), config).App()
 		if group == withHandlers && typedApp != nil {
 			apps[group] = typedApp
 		}

@@ -31,7 +31,7 @@ func App() func() app.App { return AppWith(entity.Config{}, nil) }
 
 // AppWith is App with a Store or a Timeout. If beforeCredit is not nil, a wallet calls it whenever it gets a credit.
 func AppWith(c entity.Config, beforeCredit func(*entity.Entity)) func() app.App {
-	return entity.App(genserver.Props(func() genserver.Server { return &wallet{beforeCredit: beforeCredit} }), shortLived(c))
+	return entity.OfProps("", genserver.Props(func() genserver.Server { return &wallet{beforeCredit: beforeCredit} }), shortLived(c)).App()
 }
 
 func shortLived(c entity.Config) entity.Config {

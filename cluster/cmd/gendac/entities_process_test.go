@@ -82,7 +82,7 @@ groups:
 	props := genserver.Props(func() genserver.Server { return &purseActor{mended: mended} })
 	var n *node.Node
 	for _, cfg := range []node.Config{
-		{Name: "m1", Apps: app.Registry{"purse": entity.App(props, entity.Config{Store: store, Attempts: 2, Exposed: entity.Expose(purseAdd{})})}},
+		{Name: "m1", Apps: app.Registry{"purse": entity.OfProps("", props, entity.Config{Store: store, Attempts: 2, Exposed: entity.Expose(purseAdd{})}).App()}},
 		{Name: "m2", Admin: "127.0.0.1:0", Apps: app.Registry{"purse": func() app.App { return idle{} }}},
 	} {
 		cfg.Spec, cfg.InMemory = what, true

@@ -43,7 +43,7 @@ applications: {door: {}, other: {}}
 groups: [{name: doors, copies: 3, run: [door]}, {name: other, run: [other]}]`, rig.Addr(t)))
 	rig.Check(t, err)
 	addr := rig.Addr(t)
-	apps := app.Registry{"door": entity.App(props, entity.Config{}), "other": func() app.App { return idle{} }}
+	apps := app.Registry{"door": entity.OfProps("", props, entity.Config{}).App(), "other": func() app.App { return idle{} }}
 	n, err := node.Start(node.Config{Name: "m1", Admin: addr, Spec: what, InMemory: true, Apps: apps})
 	rig.Check(t, err)
 	defer func() { _ = n.Stop(context.Background(), node.Force()) }() // the test has what it needs

@@ -41,7 +41,7 @@ applications: {gate: {}}, groups: [{name: gates, copies: 2, on: [b1], run: [gate
 	for _, name := range []string{"b1", "a1"} {
 		props := genserver.Props(func() genserver.Server { return turnstile{opened: ctx.Done()} })
 		n, err := node.Start(node.Config{
-			Name: name, Spec: s, Apps: app.Registry{"gate": entity.App(props, entity.Config{Timeout: time.Hour})}, InMemory: true, Admin: "127.0.0.1:0",
+			Name: name, Spec: s, Apps: app.Registry{"gate": entity.OfProps("", props, entity.Config{Timeout: time.Hour}).App()}, InMemory: true, Admin: "127.0.0.1:0",
 		})
 		rig.Check(t, err)
 		t.Cleanup(func() { _ = n.Stop(context.Background(), node.Force()) }) // the last of two has no majority

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
@@ -82,7 +82,7 @@ func (w *callWatch) tallied() []fitness.Tallied {
 }
 
 // byGroup sums up the calls of each group of units, and of each leader behaviour.
-func (w *callWatch) byGroup(entities []entity.GroupStats) (units, leaders map[string]rollout.Calls) {
+func (w *callWatch) byGroup(entities []entityhost.GroupStats) (units, leaders map[string]rollout.Calls) {
 	units, leaders = map[string]rollout.Calls{}, map[string]rollout.Calls{}
 	now := time.Now()
 	for _, t := range w.tallied() {

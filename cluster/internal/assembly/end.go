@@ -8,7 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -89,7 +89,7 @@ func (n *Member) teardown() {
 		n.hub.Close()
 	}
 	n.cfg.Hooks.Closed(ctx, n.instancesStopped())
-	active.RemoveClosedDoors(n.cfg.System) // closed doors send messages back for as long as there are links
+	doors.RemoveClosed(n.cfg.System) // closed doors send messages back for as long as there are links
 }
 
 // instancesStopped reports whether it is certain that no instance runs here.

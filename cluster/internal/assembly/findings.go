@@ -1,9 +1,10 @@
 package assembly
 
 import (
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
@@ -22,14 +23,14 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 	now := n.cfg.Now()
 	f := fitness.Facts{
 		Self: n.cfg.Name, Specification: s, Records: records, View: view, ProblemSince: n.onsets.group.since(),
-		Discovery: *n.Found(), DiscoverySince: n.onsets.discovery.since(), Entities: entity.Stats(n.cfg.System),
+		Discovery: *n.Found(), DiscoverySince: n.onsets.discovery.since(), Entities: entityhost.Stats(n.cfg.System),
 		Rivals: n.roster.survey.alarms(view.Bootstrapped, now), Older: n.older.alarms(),
 		Loops: n.restarts.Loops(n.epochOf, now), Host: n.cfg.Hooks.Alarms(),
 		Trial: n.trial.alarms(s, records, view.Phase == genleader.Leading),
 	}
 	f.Loops = append(f.Loops, fitness.HangAlarms(appctrl.Hangs(n.cfg.System))...)
 	f.Loops = append(f.Loops, fitness.SlowAlarms(appctrl.Slow(n.cfg.System))...)
-	f.Loops = append(f.Loops, fitness.DownAlarms(app.DownActors(n.cfg.System))...)
+	f.Loops = append(f.Loops, fitness.DownAlarms(hangs.DownActors(n.cfg.System))...)
 	f.Cuts = cutAlarms(n, s, view)
 	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f

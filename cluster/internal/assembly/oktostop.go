@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
@@ -48,7 +48,7 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	}
 	service := fitness.Service{
 		Specification: c.node.Specification(), Groups: s.Groups, Alarms: append(alarms, c.node.exchange.Heard()...),
-		Signs:    append(c.node.trial.signs(entity.Stats(c.node.cfg.System)), c.node.exchange.Signs()...),
+		Signs:    append(c.node.trial.signs(entityhost.Stats(c.node.cfg.System)), c.node.exchange.Signs()...),
 		Approved: recordAt[rollout.Approval](c.node.dict, approvalKey).At(c.node.clock.Now()),
 	}
 	losses = append(losses, service.LostWith(member)...)

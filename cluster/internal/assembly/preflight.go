@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/store"
@@ -28,7 +28,7 @@ type preflight struct {
 	cfg      *Config
 	dict     *gdict.Dict
 	current  func(context.Context) *store.Specification // nil while the process is not an up-to-date member
-	checks   map[string]entity.Preflight                // by application; only those of entities have one
+	checks   map[string]entityhost.Preflight            // by application; only those of entities have one
 	leaders  []typedLeader
 	bar      func(ctx context.Context, group string, why error)
 	passed   atomic.Bool
@@ -36,7 +36,7 @@ type preflight struct {
 }
 
 func newPreflight(n *Member) *preflight {
-	p := &preflight{cfg: &n.cfg, dict: n.dict, checks: map[string]entity.Preflight{}}
+	p := &preflight{cfg: &n.cfg, dict: n.dict, checks: map[string]entityhost.Preflight{}}
 	p.current = func(ctx context.Context) *store.Specification {
 		if !n.UpToDate(ctx, petitionWithin) || (n.cfg.Open != nil && !isListed(n.Specification(), n.member())) {
 			return nil
@@ -49,7 +49,7 @@ func newPreflight(n *Member) *preflight {
 		apps = n.cfg.Apps
 	}
 	for name, newApp := range apps {
-		if check := entity.PreflightOf(newApp); check != nil {
+		if check := entityhost.PreflightOf(newApp); check != nil {
 			p.checks[name] = check
 		}
 	}
@@ -93,7 +93,7 @@ func (p *preflight) attempt(ctx context.Context) *fitness.Obstacle {
 }
 
 // checkOf returns nil unless the group runs entities, which are its only application.
-func (p *preflight) checkOf(rules *spec.Rules) entity.Preflight {
+func (p *preflight) checkOf(rules *spec.Rules) entityhost.Preflight {
 	if len(rules.Run) != 1 {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
@@ -70,7 +70,7 @@ func (cfg Config) mayHostEntities(s *store.Specification) bool {
 
 // dictionaryOptions keep room for the cluster's own keys: failover needs the dictionary too, so users must not be able to fill it.
 func (cfg Config) dictionaryOptions() []gdict.Option {
-	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary), gdict.MaxSessions(maxSessions), gdict.EntityLayout(entity.Layout()))
+	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary), gdict.MaxSessions(maxSessions), gdict.EntityLayout(entitylayout.Keys{}))
 	if !cfg.isThin() {
 		return options
 	}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/assembly/rollout"
@@ -27,7 +27,7 @@ func (t *trial) evidence(records store.View) rollout.Trial {
 		Began: t.began, Histories: *t.histories.Load(), Immovable: t.immovable,
 		Signs: n.exchange.Signs(), Deaths: len(rollout.Deaths(attemptsIn(n.dict), s.Spec, records.Membership.Members)[t.revision]),
 	}
-	units, leaders := t.calls.byGroup(entity.Stats(n.cfg.System))
+	units, leaders := t.calls.byGroup(entityhost.Stats(n.cfg.System))
 	facts.Calls, facts.Leaders = map[string]rollout.Calls{}, t.leaders(leaders)
 	isGoCode := func(name string) bool { return !s.Spec.Applications[name].Guarded() }
 	for _, rules := range s.Units.Groups() {
@@ -68,11 +68,11 @@ func (t *trial) leaders(calls map[string]rollout.Calls) (leaders []rollout.Leade
 }
 
 // signs returns what other members need in order to compare this process's revision with theirs.
-func (t *trial) signs(entities []entity.GroupStats) (signs []outcome.Sign) {
+func (t *trial) signs(entities []entityhost.GroupStats) (signs []outcome.Sign) {
 	units, leaders := t.calls.byGroup(entities)
 	histories := *t.histories.Load()
 	for _, group := range slices.Sorted(maps.Keys(units)) {
-		hasAlarm := slices.ContainsFunc(entities, func(g entity.GroupStats) bool { return g.Group == group && g.CallsFailing.Why != "" })
+		hasAlarm := slices.ContainsFunc(entities, func(g entityhost.GroupStats) bool { return g.Group == group && g.CallsFailing.Why != "" })
 		if calls := units[group]; hasAlarm || calls.Why != "" || calls.Crashes > 0 {
 			sign := calls.Sign(group, histories[group])
 			sign.Blameless = sign.Blameless && (t.revision != "" || calls.Why == "") // without a revision, no canary has compared the callers

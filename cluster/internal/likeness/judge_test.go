@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 )
 
 // A difference is one that we intend. The manual lists them in these words.
@@ -56,7 +56,7 @@ func (p *play) judgeEffects() {
 }
 
 // judgeEnd takes the trees that are left when every handler has returned.
-func (p *play) judgeEnd(left []app.Hang) {
+func (p *play) judgeEnd(left []hangs.Hang) {
 	defer p.lock()()
 	for _, hang := range left {
 		if strings.HasPrefix(hang.Instance, p.name) {

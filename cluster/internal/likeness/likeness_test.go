@@ -21,7 +21,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/bench/long"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/program"
@@ -202,7 +202,7 @@ func playAsPairs(t *testing.T, samples []sample, faults *rand.Rand) (plays []*pl
 		windDown(plays)
 		sideBySide(plays, (*play).judgeEffects)
 		for system := range c.systems {
-			sideBySide(plays, func(p *play) { p.judgeEnd(app.Hangs(system)) })
+			sideBySide(plays, func(p *play) { p.judgeEnd(hangs.Trees(system)) })
 		}
 	})
 	return plays

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -98,5 +98,5 @@ func RunGuard(args []string) (status int, ok bool) {
 		fmt.Fprintln(os.Stdout, build())
 		return 0, true
 	}
-	return osproc.GuardMain(args[1:], os.Stdin), true
+	return procguard.Main(args[1:], os.Stdin), true
 }

@@ -14,7 +14,8 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
+	hung "github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
@@ -64,8 +65,8 @@ func notForActors(r row, _ moment) string {
 func restartHung(c *cell) {
 	c.want(c.await(healsWithin, c.isServed), "callers are not served without a command")
 	for _, p := range c.Running() {
-		isStuck := slices.ContainsFunc(entity.Stats(p.System), func(g entity.GroupStats) bool { return g.Stuck > 0 })
-		if isStuck || len(app.Hangs(p.System)) > 0 {
+		isStuck := slices.ContainsFunc(entityhost.Stats(p.System), func(g entityhost.GroupStats) bool { return g.Stuck > 0 })
+		if isStuck || len(hung.Trees(p.System)) > 0 {
 			revision := c.installed[p.Name]
 			c.stop(p.Name)
 			c.start(p.Name, revision)

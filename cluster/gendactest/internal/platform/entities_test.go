@@ -32,7 +32,7 @@ func TestEntities(t *testing.T) {
 		}},
 		way{name: "app", mend: restartHung, inapplicable: notForEntityActors, declare: func(c *code) release {
 			r := entityRelease()
-			r.program.Apps = app.Registry{group: entity.App(pageProps(c), entity.Config{})}
+			r.program.Apps = app.Registry{group: entity.OfProps("", pageProps(c), entity.Config{}).App()}
 			return r
 		}},
 	)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
@@ -20,7 +20,7 @@ type Facts struct {
 	ProblemSince   time.Time      // when View.Problem began
 	Discovery      member.View
 	DiscoverySince time.Time // when Discovery.Err began
-	Entities       []entity.GroupStats
+	Entities       []entityhost.GroupStats
 	Groups         map[string]Group // the program's Raft groups, by name
 
 	Rivals  []admin.Alarm // about members of a second cluster

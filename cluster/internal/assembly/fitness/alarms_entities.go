@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/plural"
@@ -14,7 +15,7 @@ import (
 )
 
 // entityAlarms are about the entities of a member: at most one of each kind for a group, which names its oldest case.
-func entityAlarms(groups []entity.GroupStats) (alarms []admin.Alarm) {
+func entityAlarms(groups []entityhost.GroupStats) (alarms []admin.Alarm) {
 	for _, g := range groups {
 		alarms = append(alarms, alarmsOfEntities(g)...)
 		alarms = append(alarms, callAlarms(g)...)
@@ -22,8 +23,8 @@ func entityAlarms(groups []entity.GroupStats) (alarms []admin.Alarm) {
 	return alarms
 }
 
-func alarmsOfEntities(g entity.GroupStats) (alarms []admin.Alarm) {
-	add := func(name string, t entity.Trouble, text, remedy string) {
+func alarmsOfEntities(g entityhost.GroupStats) (alarms []admin.Alarm) {
+	add := func(name string, t entityhost.Trouble, text, remedy string) {
 		if !t.Since.IsZero() {
 			alarm := admin.Alarm{Name: name, Unit: g.Group, Since: t.Since, Text: g.Group + ": " + name + ": " + oneLine(text), Remedy: remedy}
 			alarms = append(alarms, alarm.Declared())
@@ -52,7 +53,7 @@ func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, "?"), func(r rune) bool { return !unicode.IsGraphic(r) }), " ")
 }
 
-func remedyOfLoss(t entity.Trouble) string {
+func remedyOfLoss(t entityhost.Trouble) string {
 	if t.Record == "" {
 		return "find out which writes are missing, and repeat them"
 	}

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 )
 
 func TestAHandlersErrorStaysOnTheLineOfItsAlarm(t *testing.T) {
-	trouble := entity.Trouble{Since: time.Now(), Why: "a\r\nb\x1bc\u2028d\xff"}
-	alarms := alarmsOfEntities(entity.GroupStats{OldestFailing: trouble, OldestParked: trouble, StoreFailing: trouble, LostWrites: trouble})
+	trouble := entityhost.Trouble{Since: time.Now(), Why: "a\r\nb\x1bc\u2028d\xff"}
+	alarms := alarmsOfEntities(entityhost.GroupStats{OldestFailing: trouble, OldestParked: trouble, StoreFailing: trouble, LostWrites: trouble})
 	for i := range 4 {
 		if !strings.HasSuffix(alarms[i].Text, "a b c d?") {
 			t.Errorf("%q", alarms[i].Text)

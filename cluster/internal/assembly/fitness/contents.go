@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -58,11 +58,11 @@ func (f folder) String() string {
 	if f.prefix == "" {
 		return fmt.Sprintf("%d KiB in %d keys without a slash", f.bytes>>10, f.keys)
 	}
-	return fmt.Sprintf("%d KiB in %d %s under %.100q", f.bytes>>10, f.keys, cmp.Or(entity.Layout().Describe(f.prefix), "keys"), f.prefix)
+	return fmt.Sprintf("%d KiB in %d %s under %.100q", f.bytes>>10, f.keys, cmp.Or(entitylayout.Keys{}.Describe(f.prefix), "keys"), f.prefix)
 }
 
 func folderOf(key string) string {
-	if data := entity.Layout().FolderOf(key); data != "" {
+	if data := (entitylayout.Keys{}).FolderOf(key); data != "" {
 		return data
 	}
 	return key[:strings.IndexByte(key, '/')+1]
@@ -77,7 +77,7 @@ func largestFolders(view gdict.View) (largest []folder) {
 			largest = largest[:min(len(largest), shownFolders)]
 		}
 	}
-	current, plain, catalog := folder{}, folder{}, folder{prefix: entity.Layout().Root()}
+	current, plain, catalog := folder{}, folder{}, folder{prefix: entitylayout.Root}
 	for e := range view.All() {
 		f := &current
 		switch prefix := folderOf(e.Key); prefix {

@@ -5,28 +5,29 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // HangAlarms names the first abandoned tree of each group on one member.
-func HangAlarms(hangs []app.Hang) []admin.Alarm {
+func HangAlarms(hangs []hangs.Hang) []admin.Alarm {
 	return firstOfEachGroup(hangs, model.AlarmActorHung, ", and was abandoned")
 }
 
 // SlowAlarms names the first application of each group on one member whose stop, message or router takes long, and the first such router
 // that belongs to no group.
-func SlowAlarms(slow []app.Hang) []admin.Alarm {
+func SlowAlarms(slow []hangs.Hang) []admin.Alarm {
 	return firstOfEachGroup(slow, model.AlarmActorSlow, "")
 }
 
 // DownAlarms names the first persistent actor of each group on one member that is down, and the first one that belongs to no group.
-func DownAlarms(down []app.Hang) []admin.Alarm {
+func DownAlarms(down []hangs.Hang) []admin.Alarm {
 	return firstOfEachGroup(down, model.AlarmActorDown, "")
 }
 
-func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm) {
+func firstOfEachGroup(hangs []hangs.Hang, name, fate string) (alarms []admin.Alarm) {
 	for _, h := range hangs {
 		group, _, _ := strings.Cut(h.Instance, "/")
 		if !slices.ContainsFunc(alarms, func(a admin.Alarm) bool { return a.Unit == group }) {
@@ -38,7 +39,7 @@ func firstOfEachGroup(hangs []app.Hang, name, fate string) (alarms []admin.Alarm
 
 // Obstructs reports whether an abandoned application seems to keep its unit down: the instance runs nowhere, and a later attempt on the same
 // member has failed. A failure that only repeats the hang does not count, since a new process would repeat it too.
-func Obstructs(hang app.Hang, self model.Member, order *record.Order, reports []*record.Report) bool {
+func Obstructs(hang hangs.Hang, self model.Member, order *record.Order, reports []*record.Report) bool {
 	runs := func(r *record.Report) bool {
 		isPresent := order.Active != nil && r.Member == order.Active.Member && r.Epoch == order.Active.Epoch
 		serves := r.Role == app.Active && r.Phase == record.Running

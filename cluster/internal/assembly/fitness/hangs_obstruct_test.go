@@ -3,7 +3,7 @@ package fitness
 import (
 	"testing"
 
-	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -24,7 +24,7 @@ func TestOnlyAFailureThatARestartMayCureObstructs(t *testing.T) {
 		{"crashed: panic", 2, true, false},
 	} {
 		order := &record.Order{Failures: []record.Failure{{Member: self, Instance: instance, Epoch: c.epoch, Err: c.err}}}
-		if got := Obstructs(app.Hang{Instance: instance.String(), Epoch: 2, HasRun: c.hasRun}, self, order, nil); got != c.want {
+		if got := Obstructs(hangs.Hang{Instance: instance.String(), Epoch: 2, HasRun: c.hasRun}, self, order, nil); got != c.want {
 			t.Errorf("%+v: %t", c, got)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/cluster/admin"
@@ -46,8 +46,8 @@ func groupAlarm(name, group string, since time.Time, text string) admin.Alarm {
 }
 
 // callAlarms are about what the callers of a group get on one member.
-func callAlarms(g entity.GroupStats) (alarms []admin.Alarm) {
-	add := func(name string, t entity.Trouble) {
+func callAlarms(g entityhost.GroupStats) (alarms []admin.Alarm) {
+	add := func(name string, t entityhost.Trouble) {
 		if !t.Since.IsZero() {
 			alarms = append(alarms, groupAlarm(name, g.Group, t.Since, t.Why))
 		}

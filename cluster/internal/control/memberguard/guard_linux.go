@@ -13,14 +13,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 const (
 	// heldFrom is the lowest number of the end of the pipe that children inherit. Low numbers are given to their own files.
 	heldFrom = 200
 	aliveFD  = 3           // the guard's end
-	ledgerFD = 4           // see osproc.Ledger
+	ledgerFD = 4           // see procguard.Ledger
 	soon     = time.Second // before a guard that has ended is replaced; twice as long each time
 	seldom   = time.Minute
 	endsIn   = time.Second // that a guard takes to end when it is told so
@@ -88,7 +88,7 @@ func (g *Guard) forget() {
 
 // spawn starts a process.
 func (g *Guard) spawn() (*exec.Cmd, error) {
-	ledger, err := osproc.Ledger()
+	ledger, err := procguard.Ledger()
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 )
 
 // lookAgain is between looks whether the parent is gone, which it is right after it has closed its files.
@@ -76,14 +76,14 @@ func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 	who := c.who
 	// The first sweep kills processes that have lost their own guard and would hold the pipe. The others wait longer for a member
 	// whose hooks still take things down.
-	for !osproc.Sweep(ledger, time.Now().Add(who.Within)) {
-		if !osproc.Releasing(ledger) {
+	for !procguard.Sweep(ledger, time.Now().Add(who.Within)) {
+		if !procguard.Releasing(ledger) {
 			return
 		}
 	}
 	until := time.Now().Add(who.Within)
 	// The second sweep covers guards that were starting.
-	if !awaitEnd(alive, who.PID, until) || !osproc.Sweep(ledger, until) {
+	if !awaitEnd(alive, who.PID, until) || !procguard.Sweep(ledger, until) {
 		return
 	}
 	select {
@@ -102,7 +102,7 @@ func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 func killOrphans(ledger *os.File) {
 	for {
 		time.Sleep(sweepEvery)
-		osproc.Sweep(ledger, time.Now())
+		procguard.Sweep(ledger, time.Now())
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/control/laststop"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
@@ -44,11 +44,13 @@ type activation struct {
 	epoch    uint64
 }
 
-func activationOf(stop osproc.PendingStop) activation { return activation{stop.Instance, stop.Epoch} }
+func activationOf(stop procguard.PendingStop) activation {
+	return activation{stop.Instance, stop.Epoch}
+}
 
 // A report is the latest that a guard has said about a stop. The cluster may have stored it even without an answer.
 type report struct {
-	stop     osproc.PendingStop // stop.Failure is empty if the report withdraws an earlier one
+	stop     procguard.PendingStop // stop.Failure is empty if the report withdraws an earlier one
 	answered bool
 }
 
@@ -62,7 +64,7 @@ func reportFailures(ctx context.Context, ledger *os.File, latest *atomic.Pointer
 	told, asked := reports{}, probes{}
 	for pauses(ctx, sweepEvery) {
 		c := latest.Load()
-		told.update(asked.unconfirmed(c.own(osproc.FailedStops(ledger)), told))
+		told.update(asked.unconfirmed(c.own(procguard.FailedStops(ledger)), told))
 		c.send(ctx, told, false)
 	}
 	return told
@@ -78,7 +80,7 @@ type probe struct {
 type probes map[activation]*probe
 
 // unconfirmed returns the failed stops that no probe has confirmed since. It starts a probe for those that the cluster knows of.
-func (asked probes) unconfirmed(failed []osproc.PendingStop, told reports) (left []osproc.PendingStop) {
+func (asked probes) unconfirmed(failed []procguard.PendingStop, told reports) (left []procguard.PendingStop) {
 	former := maps.Clone(asked)
 	clear(asked) // a stop that fails again needs another confirmation
 	for _, stop := range failed {
@@ -97,7 +99,7 @@ func (asked probes) unconfirmed(failed []osproc.PendingStop, told reports) (left
 	return left
 }
 
-func (p *probe) run(stop osproc.PendingStop) {
+func (p *probe) run(stop procguard.PendingStop) {
 	if stop.Await() == nil {
 		p.confirmed.Store(true)
 		return
@@ -117,13 +119,13 @@ func pauses(ctx context.Context, d time.Duration) bool {
 }
 
 // own selects the stops of the guard's member. Members can share a process, and with it a ledger.
-func (c *contacts) own(stops []osproc.PendingStop) []osproc.PendingStop {
-	return slices.DeleteFunc(stops, func(stop osproc.PendingStop) bool { return stop.Member != c.who.Self.Name })
+func (c *contacts) own(stops []procguard.PendingStop) []procguard.PendingStop {
+	return slices.DeleteFunc(stops, func(stop procguard.PendingStop) bool { return stop.Member != c.who.Self.Name })
 }
 
 // update makes the reports say which stops count as failed now, and withdraw the others.
-func (told reports) update(failed []osproc.PendingStop) {
-	current := map[activation]osproc.PendingStop{}
+func (told reports) update(failed []procguard.PendingStop) {
+	current := map[activation]procguard.PendingStop{}
 	for a, r := range told {
 		succeeded := r.stop
 		succeeded.Failure = ""
@@ -155,7 +157,7 @@ func (c *contacts) send(ctx context.Context, told reports, memberEnded bool) {
 // all stops have succeeded or are settled.
 func (c *contacts) completeStops(ledger *os.File, told reports) <-chan struct{} {
 	var all sync.WaitGroup
-	for _, stop := range c.own(osproc.PendingStops(ledger)) {
+	for _, stop := range c.own(procguard.PendingStops(ledger)) {
 		all.Go(func() {
 			reported, failure := c.await(ledger, stop)
 			if failure != nil || reported || told[activationOf(stop)] != nil {
@@ -172,17 +174,17 @@ func (c *contacts) completeStops(ledger *os.File, told reports) <-chan struct{} 
 }
 
 // await waits for the first attempt at a stop, and reports the stop if it counts as failed before that attempt has ended.
-func (c *contacts) await(ledger *os.File, stop osproc.PendingStop) (reported bool, failure error) {
+func (c *contacts) await(ledger *os.File, stop procguard.PendingStop) (reported bool, failure error) {
 	attempt, cancel := context.WithCancel(context.Background())
 	result := make(chan error, 1)
 	go func() {
 		defer cancel()
 		result <- stop.Await()
 	}()
-	isOther := func(other osproc.PendingStop) bool { return activationOf(other) != activationOf(stop) }
+	isOther := func(other procguard.PendingStop) bool { return activationOf(other) != activationOf(stop) }
 	told := reports{}
 	for pauses(attempt, sweepEvery) {
-		told.update(slices.DeleteFunc(c.own(osproc.FailedStops(ledger)), isOther))
+		told.update(slices.DeleteFunc(c.own(procguard.FailedStops(ledger)), isOther))
 		c.send(attempt, told, true)
 	}
 	return len(told) > 0, <-result
@@ -190,7 +192,7 @@ func (c *contacts) await(ledger *os.File, stop osproc.PendingStop) (reported boo
 
 // complete reports and retries a stop for as long as it fails, until the cluster has settled it. It also retries while no member answers,
 // because a successor may be active by then, but not if the hook could end the service of a later process of the member.
-func (c *contacts) complete(stop osproc.PendingStop, failure error) {
+func (c *contacts) complete(stop procguard.PendingStop, failure error) {
 	mustWait := false // the latest answer was Wait
 	for pause := firstRetry; failure != nil; pause = min(2*pause, lastRetry) {
 		answer := c.ask(context.Background(), stop, failure.Error(), true)
@@ -226,7 +228,7 @@ func (c *contacts) memberIsBack() bool {
 var errAskAgain = errors.New("guard: the member is still in contact")
 
 // ask tells all members of a stop, and returns the first answer. Without one it returns AskAgain.
-func (c *contacts) ask(ctx context.Context, stop osproc.PendingStop, failure string, memberEnded bool) laststop.Answer {
+func (c *contacts) ask(ctx context.Context, stop procguard.PendingStop, failure string, memberEnded bool) laststop.Answer {
 	claim := laststop.Claim{Incarnation: c.who.Self.Incarnation, Epoch: stop.Epoch, Failure: record.OneLine(failure), MemberEnded: memberEnded}
 	if claim.Instance.UnmarshalText([]byte(stop.Instance)) != nil {
 		return laststop.Settled // no instance of a cluster

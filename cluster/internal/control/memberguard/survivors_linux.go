@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/osproc"
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/control/laststop"
 )
 
@@ -16,7 +17,7 @@ func watchSurvivors(ctx context.Context, latest *atomic.Pointer[contacts]) {
 	var told []osproc.Survivor
 	for pauses(ctx, laststop.ListeningEvery) {
 		c := latest.Load()
-		found := osproc.Survivors(c.who.StateDir)
+		found := procguard.Survivors(c.who.StateDir)
 		if len(found)+len(told) > 0 {
 			c.tellSurvivors(found)
 		}
@@ -26,11 +27,11 @@ func watchSurvivors(ctx context.Context, latest *atomic.Pointer[contacts]) {
 
 // outlastSurvivors does the same after the member's end. It returns when no such service is left, or a later process of the member watches them.
 func (c *contacts) outlastSurvivors() {
-	found := osproc.Survivors(c.who.StateDir)
+	found := procguard.Survivors(c.who.StateDir)
 	if len(found) == 0 {
 		return
 	}
-	for ; len(found) > 0 && !c.memberIsBack(); found = osproc.Survivors(c.who.StateDir) {
+	for ; len(found) > 0 && !c.memberIsBack(); found = procguard.Survivors(c.who.StateDir) {
 		c.tellSurvivors(found)
 		time.Sleep(laststop.ListeningEvery)
 	}

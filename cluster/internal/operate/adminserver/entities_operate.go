@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
@@ -53,7 +54,7 @@ func refusalOfOperation(err error) error {
 		return err
 	case errors.Is(err, entity.ErrBadQuery), errors.Is(err, entity.ErrTooLarge):
 		return &admin.Refusal{Code: admin.CodeOf(admin.ErrBadRequest), Text: adminwire.Line(err)}
-	case errors.Is(err, entity.ErrPurgeRefused):
+	case errors.Is(err, entityhost.ErrPurgeRefused):
 		return &admin.Refusal{Code: admin.CodeOf(admin.ErrConflict), Text: adminwire.Line(err)}
 	case errors.Is(err, process.ErrUnsupported):
 		return &admin.Refusal{Code: admin.CodeOf(admin.ErrUnsupported), Text: adminwire.Line(err)}
@@ -193,7 +194,7 @@ func (a *entitiesAPI) Purge(ctx context.Context, r *adminv1.PurgeRequest) (*admi
 		return nil, err
 	}
 	isDone, err := b.Purge(ctx, r.GetGroup())
-	if err != nil && !errors.Is(err, entity.ErrPurgeRefused) && !hasCode(err) {
+	if err != nil && !errors.Is(err, entityhost.ErrPurgeRefused) && !hasCode(err) {
 		err = fmt.Errorf("%w: a part may be erased; repeat the purge: %w", admin.ErrUncertain, err)
 	}
 	return &adminv1.PurgeResponse{Done: isDone}, refusalOfOperation(err)

@@ -50,7 +50,7 @@ groups: [{name: closed, run: [diary]}, {name: open, run: [diary], viewable: true
 	owner := admin.Client{Addr: "unix:" + dir + "/s"}
 	n := rig.Must(node.Start(node.Config{
 		Name: "solo", Spec: rig.Must(spec.Parse(fmt.Appendf(nil, diaries, rig.Addr(t)))), InMemory: true, Admin: owner.Addr, AdminAlso: []string{port}, AdminTokens: true,
-		Apps: app.Registry{"diary": entity.App(genserver.Props(func() genserver.Server { return &diary{} }), entity.Config{Attempts: 2})},
+		Apps: app.Registry{"diary": entity.OfProps("", genserver.Props(func() genserver.Server { return &diary{} }), entity.Config{Attempts: 2}).App()},
 	}))
 	t.Cleanup(func() { _, _ = n.Stop(context.Background(), node.Force()), os.RemoveAll(dir) })
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

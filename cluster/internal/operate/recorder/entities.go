@@ -11,7 +11,7 @@ import (
 	"go.opentelemetry.io/otel/metric"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 )
 
 // entities records what the entities of this member do.
@@ -21,11 +21,11 @@ type entities struct {
 	groups atomic.Pointer[map[string]*entitySeries] // by label; replaced as a whole, so that a call takes no lock
 }
 
-var outcomes = [...]entity.Outcome{entity.Answered, entity.Rejected, entity.Retryable, entity.Broken}
+var outcomes = [...]entityhost.Outcome{entityhost.Answered, entityhost.Rejected, entityhost.Retryable, entityhost.Broken}
 
 type entitySeries struct {
 	labels      []metric.RecordOption
-	stages      map[entity.Stage][]metric.RecordOption
+	stages      map[entityhost.Stage][]metric.RecordOption
 	activations atomic.Int64
 	outcomes    [len(outcomes)]atomic.Int64
 }
@@ -40,20 +40,22 @@ func (r *Recorder) observeEntities() (stop func()) {
 		tracer = r.cfg.TracerProvider.Tracer(scope)
 	}
 	if r.cfg.MeterProvider == nil {
-		return r.from.ObserveEntities(entity.Observer{Tracer: tracer})
+		return r.from.ObserveEntities(entityhost.Observer{Tracer: tracer})
 	}
 	e := &entities{in: r.instruments}
 	e.groups.Store(&map[string]*entitySeries{})
 	r.entities = e
-	return r.from.ObserveEntities(entity.Observer{
+	return r.from.ObserveEntities(entityhost.Observer{
 		Activated: func(group string) { e.of(group).activations.Add(1) },
 		Answered: func(group string, took time.Duration) {
 			e.in.entityCall.Record(context.Background(), took.Seconds(), e.of(group).labels...)
 		},
-		Staged: func(group string, stage entity.Stage, took time.Duration) {
+		Staged: func(group string, stage entityhost.Stage, took time.Duration) {
 			e.in.entityStage.Record(context.Background(), took.Seconds(), e.of(group).stages[stage]...)
 		},
-		Ended:  func(group string, how entity.Outcome) { e.of(group).outcomes[slices.Index(outcomes[:], how)].Add(1) },
+		Ended: func(group string, how entityhost.Outcome) {
+			e.of(group).outcomes[slices.Index(outcomes[:], how)].Add(1)
+		},
 		Tracer: tracer,
 	})
 }
@@ -81,8 +83,8 @@ func (e *entities) of(group string) *entitySeries {
 }
 
 func (e *entities) newSeries(group string) *entitySeries {
-	series := &entitySeries{labels: []metric.RecordOption{e.in.labels("group", group)}, stages: map[entity.Stage][]metric.RecordOption{}}
-	for _, stage := range []entity.Stage{entity.StageRouting, entity.StageQueue, entity.StageStart, entity.StageHandler, entity.StageStore} {
+	series := &entitySeries{labels: []metric.RecordOption{e.in.labels("group", group)}, stages: map[entityhost.Stage][]metric.RecordOption{}}
+	for _, stage := range []entityhost.Stage{entityhost.StageRouting, entityhost.StageQueue, entityhost.StageStart, entityhost.StageHandler, entityhost.StageStore} {
 		series.stages[stage] = []metric.RecordOption{e.in.labels("group", group, "stage", string(stage))}
 	}
 	return series
@@ -92,7 +94,7 @@ func (r *Recorder) collectEntities(report reporter) {
 	if r.entities == nil {
 		return
 	}
-	sums := map[*entitySeries]entity.GroupStats{}
+	sums := map[*entitySeries]entityhost.GroupStats{}
 	for _, g := range r.from.Entities() {
 		series := r.entities.of(g.Group)
 		sum := sums[series]

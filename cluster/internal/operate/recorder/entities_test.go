@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/cluster/telemetry"
 )
 
@@ -14,8 +14,8 @@ func TestEntitiesHaveSeriesByGroup(t *testing.T) {
 		f.observer.Activated("pair")
 		f.observer.Activated("pair")
 		f.observer.Answered("pair", 3*time.Second)
-		f.observer.Ended("pair", entity.Broken)
-		f.observer.Staged("pair", entity.StageQueue, 2*time.Second)
+		f.observer.Ended("pair", entityhost.Broken)
+		f.observer.Staged("pair", entityhost.StageQueue, 2*time.Second)
 		for i := range maxGroups + 2 {
 			f.observer.Activated(fmt.Sprint("g", i))
 		}

@@ -15,7 +15,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric/metricdata"
 	"go.uber.org/goleak"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
@@ -42,7 +42,7 @@ type fixture struct {
 	spec               atomic.Pointer[store.Specification]
 	found              atomic.Pointer[member.View]
 	held               sync.Map // roles.State by unit
-	observer           entity.Observer
+	observer           entityhost.Observer
 	hangs, follows     atomic.Bool
 	looks, clocksAsked atomic.Int64
 }
@@ -74,10 +74,10 @@ func inFixture(t *testing.T, cfg telemetry.Config, groups string, test func(*tes
 			Published: func() error { return f.found.Load().Err },
 			Roles:     roles.NewSource(f.look, func() []model.Unit { return nil }),
 			Links:     func() remoting.Stats { return remoting.Stats{Stale: 3, Refused: 4} }, Severity: func(string) string { return "warning" },
-			Entities: func() []entity.GroupStats {
-				return []entity.GroupStats{{Group: "pair", Live: 5, Queued: 6, Overdue: 7}}
+			Entities: func() []entityhost.GroupStats {
+				return []entityhost.GroupStats{{Group: "pair", Live: 5, Queued: 6, Overdue: 7}}
 			},
-			ObserveEntities: func(o entity.Observer) func() {
+			ObserveEntities: func(o entityhost.Observer) func() {
 				f.observer = o
 				return func() {}
 			},

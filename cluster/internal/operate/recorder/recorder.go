@@ -14,7 +14,7 @@ import (
 
 	"go.opentelemetry.io/otel/metric/noop"
 
-	"github.com/gendac/gendac/actors/entity"
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
@@ -53,9 +53,9 @@ type Sources struct {
 	Severity      func(alarm string) string
 	// MemberAlarms are those of the whole cluster that are not the leader's; nil: there are none.
 	MemberAlarms func() []Alarm
-	// Entities and ObserveEntities are entity.Stats and entity.Observe of the member's actor system; nil: there are no entities.
-	Entities        func() []entity.GroupStats
-	ObserveEntities func(entity.Observer) (stop func())
+	// Entities and ObserveEntities are entityhost.Stats and entityhost.Observe of the member's actor system; nil: there are no entities.
+	Entities        func() []entityhost.GroupStats
+	ObserveEntities func(entityhost.Observer) (stop func())
 	// SchedulerDelay returns how long a goroutine waits for a processor, and SkippedCalls counts the calls that an overload has cost. Both may be nil.
 	SchedulerDelay func() time.Duration
 	SkippedCalls   func() int64

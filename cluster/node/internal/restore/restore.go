@@ -16,7 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/entity"
+	_ "github.com/gendac/gendac/actors/entity" // it sets entityhost.Restored
+	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/links/join"
@@ -84,7 +85,7 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 		for i, d := range j.From.Dicts {
 			entries, expect := j.metered(ctx, d), r.Expect
 			if i == 0 {
-				entries = withRecords(entity.Restored(entries, rev), records)
+				entries = withRecords(entityhost.Restored(entries, rev), records)
 			} else {
 				expect = max(1, min(expect, d.Voters)) // not every member has to open it
 			}
