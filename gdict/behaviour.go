@@ -26,8 +26,8 @@ var (
 	_ genleader.Pipelined = (*behaviour)(nil)
 )
 
-// DictOf returns the dictionary whose callbacks these are, if they are one's.
-func DictOf(callbacks genleader.Behaviour) (d *Dict, is bool) {
+// dictOf returns the dictionary whose callbacks these are, if they are one's.
+func dictOf(callbacks genleader.Behaviour) (d *Dict, is bool) {
 	b, is := callbacks.(*behaviour)
 	if !is {
 		return nil, false

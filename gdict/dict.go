@@ -96,7 +96,7 @@ func (d *Dict) Attach(caller Caller) {
 	d.reaper.attach(caller)
 }
 
-// Find returns the local entry of key. It takes no lock and sends nothing, except for a key that a [Thin] member does not follow.
+// Find returns the local entry of key. It takes no lock and sends nothing, except for a key that a thin member does not follow.
 func (d *Dict) Find(key string) (Entry, bool) { return d.View().Find(key) }
 
 // Fetch is Find with an error, wrapping ErrNotFound, that names the missing key.

@@ -16,7 +16,7 @@
 // keys to a member or an actor. Package typed adds Go types for keys and values, and package backup keeps entries in a
 // file.
 //
-// A dictionary made with [Thin] is the exception: it holds only the prefixes that it follows, and asks the leader for the rest.
+// The dictionary of a thin member is the exception: it holds only the prefixes that it follows, and asks the leader for the rest.
 //
 // Promised: if a write returns nil, a majority has it and the caller's member has applied it, so a local read sees it. A
 // write is done at most once, also if it is sent several times. If its error wraps genleader.ErrUncertain, it may have

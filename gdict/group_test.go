@@ -88,7 +88,7 @@ func (b *bus) largestSince() int {
 }
 
 func (b *bus) start(t *testing.T, name string, incarnation uint64, voters []string, logEntries int) *node {
-	n := &node{dict: New(append([]Option{EntityLayout(someLayout)}, b.bounds...)...), system: actorstest.System()}
+	n := &node{dict: New(append([]Option{entityLayout(someLayout)}, b.bounds...)...), system: actorstest.System()}
 	n.watch = n.dict.Watch("")
 	self := genleader.Member{Name: name, Incarnation: incarnation}
 	group, err := genleader.New(n.system, genleader.Config{

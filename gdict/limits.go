@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/gdict/internal/hook"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
@@ -61,7 +62,7 @@ type settings struct {
 	limits
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
 	thin      bool
-	parts     []Part       // of a thin dictionary
+	parts     []hook.Part  // of a thin dictionary
 	logger    *slog.Logger // likewise
 	layout    entitydata.Layout
 }
@@ -123,7 +124,7 @@ func Reserve(prefix string, n int) Option {
 }
 
 // UsingReserve is a condition that lets its transaction fill half of the Reserve with any keys. It is for the few small writes that are
-// needed to make room in a full dictionary. It holds unless somebody stores the key "\x00reserve". A leader of release 0.5 lends nothing.
+// needed to make room in a full dictionary. It holds unless somebody stores the key "\x00reserve".
 func UsingReserve() Cond { return Missing(reserveKey) }
 
 const reserveKey = "\x00reserve"

@@ -31,8 +31,8 @@ func TestAProtectedHandleChangesNoReservedKey(t *testing.T) {
 		"Guarded":         func(d *Dict, k string) error { return errorOf(d.Guarded(nil).Erase(ctx, k)) },
 		"Protected":       func(d *Dict, k string) error { return errorOf(d.Protected("z").Erase(ctx, k)) },
 		"Relay": func(d *Dict, k string) error {
-			r, err := ParseRequest(encodeRequest(erase{key: []byte(k)}, requestID{}))
-			return errors.Join(err, errorOf(d.Relay(ctx, r)))
+			r, err := parseRelayed(encodeRequest(erase{key: []byte(k)}, requestID{}))
+			return errors.Join(err, errorOf(d.relay(ctx, r)))
 		},
 	} {
 		d := New(Functions(raise))

@@ -9,31 +9,31 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-// A Request is a write on its way from a program that is no member of the group: what the Caller of its Dict was given. A
+// A relayed is a write on its way from a program that is no member of the group: what the Caller of its Dict was given. A
 // member reads it with ParseRequest, decides whether it may be done, and passes it on with Relay.
-type Request struct {
+type relayed struct {
 	op    op
 	bytes []byte
 }
 
-// ParseRequest reads a request. It fails with a *RefusedError for what is none, and for what only a member may say.
-func ParseRequest(request []byte) (Request, error) {
+// parseRelayed reads a request. It fails with a *RefusedError for what is none, and for what only a member may say.
+func parseRelayed(request []byte) (relayed, error) {
 	c := decodeCommand(request)
 	if c.err != nil {
-		return Request{}, c.err
+		return relayed{}, c.err
 	}
 	switch c.op.(type) {
 	case ownActor, disown, memberEnds, updated:
-		return Request{}, &RefusedError{Problem: "what only a member says"}
+		return relayed{}, &RefusedError{Problem: "what only a member says"}
 	}
 	if c.limits != nil {
-		return Request{}, &RefusedError{Problem: "an operation with limits of its own"}
+		return relayed{}, &RefusedError{Problem: "an operation with limits of its own"}
 	}
-	return Request{op: c.op, bytes: request}, nil
+	return relayed{op: c.op, bytes: request}, nil
 }
 
 // String names the operation and its key, without values.
-func (r Request) String() string {
+func (r relayed) String() string {
 	if r.op == nil {
 		return "nothing"
 	}
@@ -41,13 +41,13 @@ func (r Request) String() string {
 }
 
 // Renews tells whether the request only renews a lease.
-func (r Request) Renews() bool {
+func (r relayed) Renews() bool {
 	keep, is := r.op.(keepLease)
 	return is && keep.ttl == 0
 }
 
 // Changes tells whether the request may change a key that begins with prefix.
-func (r Request) Changes(prefix string) bool { return changes(r.op, prefix) }
+func (r relayed) Changes(prefix string) bool { return changes(r.op, prefix) }
 
 func changes(o op, prefix string) bool {
 	var key []byte
@@ -79,9 +79,9 @@ func changes(o op, prefix string) bool {
 	return strings.HasPrefix(string(key), prefix)
 }
 
-// Relay brings a request to the leader, until ctx ends, and returns the reply for the Dict that has sent it. Its errors are
+// relay brings a request to the leader, until ctx ends, and returns the reply for the Dict that has sent it. Its errors are
 // those of a Caller.
-func (d *Dict) Relay(ctx context.Context, r Request) ([]byte, error) {
+func (d *Dict) relay(ctx context.Context, r relayed) ([]byte, error) {
 	if err := d.checkProtected(r.op); err != nil {
 		return nil, err
 	}
@@ -92,9 +92,9 @@ func (d *Dict) Relay(ctx context.Context, r Request) ([]byte, error) {
 	return (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: deadline(ctx)}, r.bytes)
 }
 
-// ViewOf is a view that has these entries and no others, for programs that were sent a part of a dictionary. All of them
+// viewOf is a view that has these entries and no others, for programs that were sent a part of a dictionary. All of them
 // are as of revision rev.
-func ViewOf(rev uint64, entries ...Entry) View {
+func viewOf(rev uint64, entries ...Entry) View {
 	s := emptyState()
 	s.rev = rev
 	for i := range entries {

@@ -12,11 +12,11 @@ import (
 	"github.com/gendac/gendac/gdict/internal/wire"
 )
 
-// IsOwned tells whether key is erased when an Owner ends.
-func (v View) IsOwned(key string) bool { return v.ownerOf(key) != nil }
+// isOwned tells whether key is erased when an Owner ends.
+func (v View) isOwned(key string) bool { return v.ownerOf(key) != nil }
 
-// Recover returns the dictionary that a member has stored, with every write in its log. It needs no group.
-func Recover(stored *genleader.Stored) (View, error) {
+// recoverStored returns the dictionary that a member has stored, with every write in its log. It needs no group.
+func recoverStored(stored *genleader.Stored) (View, error) {
 	if stored.OpenImage == nil {
 		return View{}, errors.New("gdict: the member has not received the dictionary yet")
 	}
@@ -33,9 +33,9 @@ func Recover(stored *genleader.Stored) (View, error) {
 	return View{&r.state}, err
 }
 
-// ImageOf returns a dictionary of entries for genleader.Seed. Their keys must ascend, and all get the revision rev. The image holds one entry
+// imageOf returns a dictionary of entries for genleader.Seed. Their keys must ascend, and all get the revision rev. The image holds one entry
 // at a time. It has no owners, and writes of earlier sessions that are sent again are not applied.
-func ImageOf(entries iter.Seq2[Entry, error], rev uint64) genleader.Image {
+func imageOf(entries iter.Seq2[Entry, error], rev uint64) genleader.Image {
 	return streamedImage{entries, rev}
 }
 

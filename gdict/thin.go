@@ -9,27 +9,16 @@ import (
 	"sync/atomic"
 
 	"github.com/gendac/gendac/gdict/internal/coverage"
+	"github.com/gendac/gendac/gdict/internal/hook"
 )
 
-// A Part is the keys that begin with Prefix. With Containing, it is only those of them whose value has had that text.
-type Part struct{ Prefix, Containing string }
-
-// Thin makes a dictionary for a member with genleader.Config.Thin. It has only these parts, the prefixes of its open watches, and those
-// of [Dict.Follow]. Reads within these are local, as in any dictionary. Changes that a watch waits for arrive at once, and others within
-// a heartbeat or with the next write of this member.
-//
-// Any other read asks the leader, or the other replicas while there is none. It shows their entries at that moment, which may be newer
-// than the View, and a long scan sees several moments. Methods with an error result fail with ErrNotFollowed if nobody answers in time.
-//
-// Methods without one never say "absent" for lack of an answer, so use them for followed keys: the first other use is logged. They wait
-// while no replica answers. If the group ends on this member first, they end their goroutine as runtime.Goexit does, or panic in the
-// main goroutine.
-func Thin(parts ...Part) Option {
+// thinWith makes a dictionary that has only these parts at first.
+func thinWith(parts ...hook.Part) Option {
 	return func(s *settings) { s.thin, s.parts = true, append(s.parts, parts...) }
 }
 
-// Logger says where a [Thin] dictionary warns of reads. The default is slog.Default().
-func Logger(logger *slog.Logger) Option { return func(s *settings) { s.logger = logger } }
+// warningsTo says where a thin dictionary warns of reads. The default is slog.Default().
+func warningsTo(logger *slog.Logger) Option { return func(s *settings) { s.logger = logger } }
 
 // A follower is what a thin dictionary follows.
 type follower struct {
@@ -61,7 +50,7 @@ type partial struct {
 }
 
 // beginThin makes a new dictionary thin. Like any other, it is empty until its member has joined.
-func (d *Dict) beginThin(parts []Part, logger *slog.Logger) {
+func (d *Dict) beginThin(parts []hook.Part, logger *slog.Logger) {
 	f := &follower{logger: cmp.Or(logger, slog.Default()), staged: new(emptyState()), pins: map[uint64]*pin{}, ended: make(chan struct{})}
 	for _, p := range parts {
 		f.lastID++
@@ -73,8 +62,18 @@ func (d *Dict) beginThin(parts []Part, logger *slog.Logger) {
 	d.thin = f
 }
 
-// Follow makes the keys under prefix local on a thin member, until stop is called: see [Thin]. It returns when they are, or with an error
+// Follow makes the keys under prefix local on a thin member, until stop is called. It returns when they are, or with an error
 // when ctx or the group ends first. On any other member it does nothing.
+//
+// A thin member has only the keys that it follows or watches. Reads of these are local.
+// Changes that a watch waits for arrive at once, and others within a heartbeat or with the next write of this member.
+//
+// Any other read asks the leader, or the other replicas while there is none. It shows their entries at that moment, which may be newer
+// than the View, and a long scan sees several moments. Methods with an error result fail with ErrNotFollowed if nobody answers in time.
+//
+// Methods without one never say "absent" for lack of an answer, so use them for followed keys: the first other use is logged. They wait
+// while no replica answers. If the group ends on this member first, they end their goroutine as runtime.Goexit does, or panic in the
+// main goroutine.
 func (d *Dict) Follow(ctx context.Context, prefix string) (stop func(), err error) {
 	if d.thin == nil {
 		return func() {}, nil

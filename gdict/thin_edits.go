@@ -94,24 +94,11 @@ type editTimes struct {
 	heard  [editBuckets]atomic.Pointer[time.Time]
 }
 
-// hear takes an excerpt. A leader of release 0.5 names no buckets, but sends the changes of all states, each of which then counts as an edit.
+// hear notes the buckets that an excerpt names.
 func (t *editTimes) hear(e *wire.Excerpt) {
 	now := time.Now()
-	switch {
-	case e.Edited != nil:
-		for _, bucket := range e.GetEdited() {
-			t.heard[bucket].Store(&now)
-		}
-	case e.GetRestart():
-		for bucket := range editBuckets {
-			t.heard[bucket].Store(&now)
-		}
-	default:
-		for _, c := range e.GetChanges() {
-			if bucket, isState := editBucketOf(t.layout, string(c.GetEntry().GetKey())); isState {
-				t.heard[bucket].Store(&now)
-			}
-		}
+	for _, bucket := range e.GetEdited() {
+		t.heard[bucket].Store(&now)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/gendac/gendac/gdict/internal/hook"
 	"github.com/gendac/gendac/gdict/internal/wire"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
@@ -23,7 +24,7 @@ func (d *Dict) keepFeed(changes int) {
 }
 
 func TestAThinMemberGetsOnlyWhatItHasMissed(t *testing.T) {
-	withThin(t, []Part{{Prefix: "a/"}, {Prefix: "b/"}, {Prefix: "b/1"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "a/"}, {Prefix: "b/"}, {Prefix: "b/1"}}, func(t *testing.T, g *thinGroup) {
 		leader := g.leader()
 		leader.dict.KeepHistory(2, DefaultHistoryBytes)
 		put(t, g.thin, "a/large", strings.Repeat("x", 100<<10))
@@ -52,7 +53,7 @@ func TestAThinMemberGetsOnlyWhatItHasMissed(t *testing.T) {
 }
 
 func TestTheLeaderLooksAtAPullOnlyForAChangeThatIsWatched(t *testing.T) {
-	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
 		d := g.leader().dict
 		lookedAt := func(reset time.Time) time.Time {
 			synctest.Wait()
@@ -101,7 +102,7 @@ func TestAFeedForgets(t *testing.T) {
 func TestAThinMemberFollowsTheCatalogAndHearsOfEdits(t *testing.T) {
 	withThin(t, nil, func(t *testing.T, g *thinGroup) {
 		const state = "entity/g/state/ann"
-		catalog, remote := []string{"entity//move", "entity/g/claim/1", "entity/g/store", "entity/h/types"}, g.thin.dict.EntityData()
+		catalog, remote := []string{"entity//move", "entity/g/claim/1", "entity/g/store", "entity/h/types"}, g.thin.dict.entityData()
 		for range 2 { // by pages, and by changes
 			for _, key := range append([]string{state, "entity/g/due/1", "entity/g/inbox/1", "entity/g/machine/1", "entity/h/request/1"}, catalog...) {
 				put(t, g.thin, key, "")
@@ -134,17 +135,11 @@ func TestAThinMemberFollowsTheCatalogAndHearsOfEdits(t *testing.T) {
 func TestEditsThatAreNotKnownAreAssumed(t *testing.T) {
 	const state = "entity/g/state/ann"
 	restored := New()
-	restored.install(replica{state: *ViewOf(9).s}, &snapshotDiff{})
-	for name, e := range map[string]*wire.Excerpt{
-		"a change from release 0.5":  {Changes: []*wire.Change{{Entry: &wire.Entry{Key: []byte(state)}}}},
-		"a restart from release 0.5": {Restart: true},
-		"a leader with a snapshot":   {Edited: restored.log.edits.after(8)},
-	} {
-		times := editTimes{layout: someLayout}
-		times.hear(e)
-		if times.EditedAt(state).IsZero() {
-			t.Errorf("%s counts as no edit", name)
-		}
+	restored.install(replica{state: *viewOf(9).s}, &snapshotDiff{})
+	times := editTimes{layout: someLayout}
+	times.hear(&wire.Excerpt{Edited: restored.log.edits.after(8)})
+	if times.EditedAt(state).IsZero() {
+		t.Error("a leader with a snapshot tells of no edit")
 	}
 }
 

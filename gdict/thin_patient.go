@@ -36,9 +36,9 @@ func (p *partial) patientQuery(q *wire.Query) (*wire.Page, error) {
 	}
 }
 
-// WaitingRead returns the first key and the start of the oldest read that has waited for a server for more than DefaultTimeout. Only
-// reads without an error result count: see [Thin]. The time is zero if there is none.
-func (d *Dict) WaitingRead() (key string, since time.Time) {
+// waitingRead returns the first key and the start of the oldest read that has waited for a server for more than DefaultTimeout. Only
+// reads without an error result count: see [Dict.Follow]. The time is zero if there is none.
+func (d *Dict) waitingRead() (key string, since time.Time) {
 	if d.thin == nil {
 		return "", since
 	}

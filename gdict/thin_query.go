@@ -19,7 +19,7 @@ const queryMark = 0
 // replicasWithin bounds one question to all replicas. A silent one holds up the answers of the others for so long.
 const replicasWithin = 500 * time.Millisecond
 
-// ErrNotFollowed says that a thin member does not have the keys of a read, and that no server has answered it: see [Thin].
+// ErrNotFollowed says that a thin member does not have the keys of a read, and that no server has answered it: see [Dict.Follow].
 var ErrNotFollowed = errors.New("gdict: this thin member does not follow these keys, and no server has answered")
 
 func isQuery(req []byte) bool { return len(req) > 0 && req[0] == queryMark }
@@ -163,7 +163,7 @@ func (v View) fetch(key string) (entry Entry, found bool, err error) {
 	return entryIn(firstOf(page)), firstOf(page) != nil, err
 }
 
-// FetchOwner returns the owner of a key, if it has one. Only a [Thin] member can have an error, which wraps ErrNotFollowed.
+// FetchOwner returns the owner of a key, if it has one. Only a thin member can have an error, which wraps ErrNotFollowed.
 func (v View) FetchOwner(key string) (owner Owner, owned bool, err error) {
 	var found *Owner
 	if v.Follows(key) {

@@ -31,37 +31,20 @@ func second[E any](_ E, found bool) (bool, error) { return found, nil }
 
 func third[E any](_ E, found bool, err error) (bool, error) { return found, err }
 
-func typedB(d *Dict) *Typed[string, []byte] { return Of[string, []byte](d, "b") }
+// AddThinRead lets the external tests add the reads of package typed, which imports this one.
+func AddThinRead(name string, read func(*Dict) (bool, error)) { readsWithAnError[name] = read }
 
 var readsWithAnError = map[string]thinRead{
 	"Fetch":       func(d *Dict) (bool, error) { return succeeded(d.Fetch("b/1")) },
 	"FetchOwner":  func(d *Dict) (bool, error) { return third(d.View().FetchOwner("b/1")) },
 	"ScanContext": func(d *Dict) (bool, error) { return firstIn(d.View().ScanContext(context.Background(), Range{})) },
-
-	"typed Find":      func(d *Dict) (bool, error) { return third(typedB(d).Find("1")) },
-	"typed Fetch":     func(d *Dict) (bool, error) { return succeeded(typedB(d).Fetch("1")) },
-	"typed IsKey":     func(d *Dict) (bool, error) { return typedB(d).View().IsKey("1") },
-	"typed OwnerOf":   func(d *Dict) (bool, error) { return third(typedB(d).OwnerOf("1")) },
-	"typed All":       func(d *Dict) (bool, error) { return firstIn(typedB(d).All()) },
-	"typed Scan":      func(d *Dict) (bool, error) { return firstIn(typedB(d).Scan(Span[string]{})) },
-	"typed FetchKeys": func(d *Dict) (bool, error) { return firstIn(typedB(d).View().FetchKeys()) },
-	"typed ScanContext": func(d *Dict) (bool, error) {
-		return firstIn(typedB(d).View().ScanContext(context.Background(), Span[string]{}))
-	},
-	"typed Filter": func(d *Dict) (bool, error) {
-		return firstIn(typedB(d).View().Filter(func(Item[string, []byte]) bool { return true }))
-	},
-	"typed ToList": func(d *Dict) (bool, error) {
-		all, err := typedB(d).ToList()
-		return len(all) == 1, err
-	},
 }
 
 var readsWithoutAnError = map[string]thinRead{
 	"Find":      func(d *Dict) (bool, error) { return second(d.Find("b/1")) },
 	"OwnerOf":   func(d *Dict) (bool, error) { return second(d.OwnerOf("b/1")) },
 	"IsKey":     func(d *Dict) (bool, error) { return d.View().IsKey("b/1"), nil },
-	"IsOwned":   func(d *Dict) (bool, error) { return d.View().IsOwned("b/1"), nil },
+	"IsOwned":   func(d *Dict) (bool, error) { return d.View().isOwned("b/1"), nil },
 	"ToList":    func(d *Dict) (bool, error) { return len(d.View().ToList("b/")) == 1, nil },
 	"FetchKeys": func(d *Dict) (bool, error) { return len(d.View().FetchKeys("b/")) == 1, nil },
 	"All":       func(d *Dict) (bool, error) { return len(slices.Collect(d.View().All())) == 1, nil },

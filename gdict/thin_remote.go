@@ -1,28 +1,23 @@
 package gdict
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gendac/gendac/gdict/internal/coverage"
 	"github.com/gendac/gendac/gdict/internal/wire"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
-const (
-	batchRanges  = 1024 // ranges of one request
-	singlesInRow = 64   // ranges that one goroutine reads from a server that takes no batches
-)
+const batchRanges = 1024 // ranges of one request
 
-// EntityLayout tells a member's dictionary where package entity keeps its data; programs have no use for it.
-func EntityLayout(l entitydata.Layout) Option { return func(s *settings) { s.layout = l } }
+// entityLayout tells a member's dictionary where package entity keeps its data.
+func entityLayout(l entitydata.Layout) Option { return func(s *settings) { s.layout = l } }
 
-// EntityData is how package entity reads on a [Thin] member; programs have no use for it. It is nil on any other member.
-func (d *Dict) EntityData() entitydata.Remote {
+// entityData is how package entity reads on a thin member. It is nil on any other member.
+func (d *Dict) entityData() entitydata.Remote {
 	if d.thin == nil {
 		return nil
 	}
@@ -32,8 +27,7 @@ func (d *Dict) EntityData() entitydata.Remote {
 // A remote gathers the reads of a thin member into batches. A read joins no request that has left, so its answer is as of a later moment.
 type remote struct {
 	editTimes
-	dict         *Dict
-	lacksBatches atomic.Bool // the latest answer came from a server of release 0.5
+	dict *Dict
 
 	mu      sync.Mutex
 	sending int
@@ -61,18 +55,12 @@ func (r *remote) Read(ctx context.Context, ranges ...entitydata.Range) ([]entity
 	}
 	ctx, cancel := context.WithTimeout(ctx, DefaultTimeout)
 	defer cancel()
-	if r.lacksBatches.Load() {
-		return r.readSingly(ctx, ranges)
-	}
 	read := &remoteRead{ctx: ctx, ranges: ranges, done: make(chan struct{})}
 	r.enter(read)
 	select {
 	case <-read.done:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w: from %s", ErrNotFollowed, quoted(ranges[0].From))
-	}
-	if read.err == nil && len(read.pages) < len(ranges) {
-		return r.readSingly(ctx, ranges)
 	}
 	return read.pages, read.err
 }
@@ -99,7 +87,7 @@ func (r *remote) send() {
 			n := min(len(pages), len(read.ranges)-len(read.pages))
 			read.pages, read.err = append(read.pages, pages[:n]...), err
 			pages = pages[n:]
-			isDone := err != nil || len(read.pages) == len(read.ranges) || r.lacksBatches.Load()
+			isDone := err != nil || len(read.pages) == len(read.ranges)
 			if isDone {
 				close(read.done)
 			}
@@ -120,23 +108,6 @@ func (r *remote) take(batch []*remoteRead) []*remoteRead {
 	return batch
 }
 
-// readSingly makes one request for each range.
-func (r *remote) readSingly(ctx context.Context, ranges []entitydata.Range) ([]entitydata.Page, error) {
-	var reading sync.WaitGroup
-	pages, errs := make([]entitydata.Page, len(ranges)), make([]error, len(ranges))
-	for first := 0; first < len(ranges); first += singlesInRow {
-		reading.Go(func() {
-			for i := first; i < min(first+singlesInRow, len(ranges)) && errs[first] == nil; i++ {
-				var one []entitydata.Page
-				one, errs[first] = r.ask(ctx, ranges[i:i+1])
-				copy(pages[i:], one)
-			}
-		})
-	}
-	reading.Wait()
-	return pages, cmp.Or(errs...)
-}
-
 // ask returns the pages of the first ranges, and at least one.
 func (r *remote) ask(ctx context.Context, ranges []entitydata.Range) ([]entitydata.Page, error) {
 	q := queryOfRange(ranges[0])
@@ -147,7 +118,6 @@ func (r *remote) ask(ctx context.Context, ranges []entitydata.Range) ([]entityda
 	if err != nil {
 		return nil, err
 	}
-	r.lacksBatches.Store(!first.GetTakesBatches())
 	answers := append([]*wire.Page{first}, first.GetMore()...)
 	pages := make([]entitydata.Page, min(len(answers), len(ranges)))
 	for i := range pages {

@@ -18,6 +18,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
+	"github.com/gendac/gendac/gdict/internal/hook"
 )
 
 // A starving behaviour gets heartbeats and answers, and no excerpts, while starves is set.
@@ -44,10 +45,10 @@ type thinGroup struct {
 
 var thinSelf = genleader.Member{Name: "thin", Incarnation: 9}
 
-func withThin(t *testing.T, parts []Part, f func(t *testing.T, g *thinGroup)) {
+func withThin(t *testing.T, parts []hook.Part, f func(t *testing.T, g *thinGroup)) {
 	inGroup(t, 3, func(t *testing.T, b *bus, servers map[string]*node, voters []string) {
 		log := &bytes.Buffer{}
-		n := &node{dict: New(Thin(parts...), EntityLayout(someLayout), Logger(slog.New(slog.NewTextHandler(log, nil)))), system: actorstest.System()}
+		n := &node{dict: New(thinWith(parts...), entityLayout(someLayout), warningsTo(slog.New(slog.NewTextHandler(log, nil)))), system: actorstest.System()}
 		n.watch = n.dict.Watch("", OnlyFollowed())
 		g := &thinGroup{bus: b, servers: servers, thin: n, log: log, behaviour: &starving{Divisible: n.dict.Behaviour().(genleader.Divisible)}}
 		var err error
@@ -136,7 +137,7 @@ func sameEntries(a, b []Entry) bool {
 }
 
 func TestAThinMemberHoldsOnlyWhatItFollowsAndReadsEverything(t *testing.T) {
-	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
 		large := strings.Repeat("x", 400<<10)
 		for i := range 8 {
 			put(t, g.leader(), fmt.Sprint("b/", i), large)
@@ -174,7 +175,7 @@ func TestAThinMemberHoldsOnlyWhatItFollowsAndReadsEverything(t *testing.T) {
 }
 
 func TestAThinMemberNeverSaysAbsentForLackOfAnAnswer(t *testing.T) {
-	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
 		put(t, g.thin, "a/1", "")
 		put(t, g.thin, "b/1", "")
 		g.cut(thinSelf.Name)
@@ -229,7 +230,7 @@ func TestAThinMemberThatHasEndedAnswersNothingThatItLacks(t *testing.T) {
 }
 
 func TestAThinMemberBeginsNoLeaseTermOnOldState(t *testing.T) {
-	withThin(t, []Part{{Prefix: "order"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "order"}}, func(t *testing.T, g *thinGroup) {
 		g.cut(thinSelf.Name)
 		time.Sleep(600 * time.Millisecond)
 		status := g.status(t)
@@ -253,7 +254,7 @@ func TestAThinMemberBeginsNoLeaseTermOnOldState(t *testing.T) {
 }
 
 func TestAThinMemberAnswersNoCallerBeforeItsStateIsCurrent(t *testing.T) {
-	withThin(t, []Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
+	withThin(t, []hook.Part{{Prefix: "a/"}}, func(t *testing.T, g *thinGroup) {
 		for _, server := range g.servers {
 			server.dict.keepFeed(2)
 		}
@@ -318,7 +319,7 @@ func TestANewLeaderWaitsForAThinMemberThatItHasNeverHeard(t *testing.T) {
 func TestAThinMembersPartsEqualTheLeaders(t *testing.T) {
 	long.Test(t)
 	for seed := range uint64(6) {
-		withThin(t, []Part{{Prefix: "a/"}, {Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
+		withThin(t, []hook.Part{{Prefix: "a/"}, {Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
 			dice := rand.New(rand.NewPCG(seed, 0))
 			for _, server := range g.servers {
 				server.dict.keepFeed([]int{3, DefaultHistoryChanges}[seed%2])
@@ -433,7 +434,7 @@ func valuesOf(entries []Entry) map[string]string {
 
 func TestAKeyThatNoLongerMatchesIsNotErasedOnAThinMember(t *testing.T) {
 	for name, history := range map[string]int{"by its change": DefaultHistoryChanges, "by a new load": 0} {
-		withThin(t, []Part{{Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
+		withThin(t, []hook.Part{{Prefix: "order/", Containing: "me"}}, func(t *testing.T, g *thinGroup) {
 			g.leader().dict.keepFeed(history)
 			put(t, g.thin, "order/1", "me")
 			put(t, g.thin, "order/2", "you")

@@ -53,7 +53,7 @@ func (v View) Find(key string) (Entry, bool) {
 	return v.s.tree.Find(key)
 }
 
-// Fetch is Find with an error, wrapping ErrNotFound, that names the missing key. On a [Thin] member it may also fail with ErrNotFollowed.
+// Fetch is Find with an error, wrapping ErrNotFound, that names the missing key. On a thin member it may also fail with ErrNotFollowed.
 func (v View) Fetch(key string) (Entry, error) {
 	entry, found, err := v.fetch(key)
 	if err != nil {

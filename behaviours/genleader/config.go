@@ -2,7 +2,6 @@ package genleader
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -137,11 +136,6 @@ type Config struct {
 	// It is no less than the size of a snapshot.
 	SnapshotBytes int
 
-	// Deprecated: Handle the event ViewChanged in Event.
-	ViewChanged func(View)
-	// Deprecated: Handle the event LeaseEnded in Event.
-	LeaseEnded func(lease.Term)
-
 	// Optional are candidates that may never open the group, such as a witness with another program. After two election times the group
 	// begins without them, if all other candidates are present and are a majority.
 	Optional []string
@@ -173,9 +167,6 @@ func (cfg *Config) complete() error {
 	}
 	if err := cfg.checkThin(); err != nil {
 		return err
-	}
-	if cfg.LeaseEnded != nil && !cfg.Leases {
-		return errors.New("genleader: LeaseEnded: is given, and without Leases there are none; set Leases")
 	}
 	if cfg.Suspended == nil {
 		cfg.Suspended = lease.Suspended

@@ -108,9 +108,6 @@ func (c *core) applyBatch(batch []broadcast) {
 		}
 		many.broadcasts = append(many.broadcasts, do)
 	}
-	if !c.state.sync.GetLogsTaken() && slices.ContainsFunc(batch, func(b broadcast) bool { return b.seq == 0 }) {
-		c.calls.AnyTaken(c.state.sync.GetTerm()) // such a leader does not say for which call it has broadcast
-	}
 	c.state.extra += uint64(len(batch) - 1)
 	c.state.ledger.Latest = c.state.index()
 	if c.rounds != nil && c.rounds.opened { // else the batch is an earlier leader's

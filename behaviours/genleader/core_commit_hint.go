@@ -7,7 +7,7 @@ import (
 
 // A leader can crash while only some members know that a change of the voters is committed. Then the candidates may need the vote of a member
 // that takes itself for a learner. If its log is longer it refuses them, and it does not campaign, so nobody is ever elected. Hence both
-// sides give a hint of how far the log is committed. Older versions ignore it.
+// sides give a hint of how far the log is committed.
 //
 //   - A learner's refusal tells a candidate that has missed the demotion.
 //   - A pre-vote tells a learner that has missed its promotion.

@@ -152,9 +152,8 @@ func (c *core) heard(from Member, b *wire.Heartbeat) {
 	c.noteStalls(b.GetStalled())
 	c.peers.holdings = c.peers.holdings.with(b.GetHoldings())
 	c.store.heldByAll = b.GetHeldByAll()
-	// It might forget a term that is not stored, and support an earlier leader after all. And a leader of an older version
-	// stops granting only when it hears nothing.
-	if c.durable && c.store.promised < b.GetTerm() || c.stalls.own() && b.GetTimeout() == 0 {
+	// It might forget a term that is not stored, and support an earlier leader after all.
+	if c.durable && c.store.promised < b.GetTerm() {
 		c.reportStall(from.Name)
 		return
 	}

@@ -52,7 +52,7 @@ func (all holdings) lackedBy(who Member, hello *wire.Hello) uint64 {
 	return 0
 }
 
-// storedWith returns a vote with the holdings as fields that Raft's type does not know. Release 0.6 ignores those, whereas it refuses a
+// storedWith returns a vote with the holdings as fields that Raft's type does not know. A release that lacks them ignores those, whereas it refuses a
 // directory with a further file or kind of record.
 func (all holdings) storedWith(vote *raftpb.HardState) *raftpb.HardState {
 	stored := &raftpb.HardState{Term: vote.Term, Vote: vote.Vote, Commit: vote.Commit}

@@ -31,7 +31,6 @@ type presence struct {
 	gone        bool      // and it was seen to have ended
 	durable     bool      // it keeps its state through restarts
 	thin        bool      // see Config.Thin
-	wantsVote   bool      // see seating.Member.WantsVote
 	end         logTail   // where its log ended when it said so last
 }
 

@@ -23,8 +23,6 @@ func (c *core) carryOut(effects ...effect) {
 			c.turn.reports = append(c.turn.reports, e)
 			c.turn.touch()
 		case requests.CallFailed:
-			leaderHidesTaken := c.phase == Following && !c.state.sync.GetLogsTaken() // see noReplyError
-			e.WasTaken = e.WasTaken || (e.Uncertain && leaderHidesTaken)
 			c.emit(failedCall(e))
 		case requests.ReadEnded:
 			c.emit(endedRead(e, c.state.index()))

@@ -58,7 +58,7 @@ func (c *core) memberFacts(id uint64) seating.Member {
 		return m
 	}
 	said := c.peers.presented[name]
-	m.Durable, m.WantsVote = said.durable, said.wantsVote
+	m.Durable = said.durable
 	m.Leaving, m.LeavingFor = s.leaving != 0, c.now.Sub(s.leavingSince)
 	m.WellFor = c.now.Sub(room.Later(c.peers.linkedAt[name], s.unwell))
 	m.Away = c.away(id)

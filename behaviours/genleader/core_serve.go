@@ -142,8 +142,7 @@ func lastWord(a *ask, reason error) *wire.Packet {
 	return &wire.Packet{What: &wire.Packet_Answered{Answered: &wire.Answered{Seq: a.from.Seq, Term: a.term, Stopped: reason.Error()}}}
 }
 
-// refusing is the answer to a call that was not handled. Older releases take ErrUnsupported and ErrTooLarge for
-// ErrLeaderStopped, which also says that nothing was done.
+// refusing is the answer to a call that was not handled.
 func refusing(seq uint64, why error) *wire.Answered {
 	if _, panicked := errors.AsType[containedPanic](why); panicked {
 		return &wire.Answered{Seq: seq, Stopped: why.Error()}

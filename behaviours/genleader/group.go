@@ -22,8 +22,6 @@ import (
 
 // A Group is this member's handle of a group. Its methods are safe for any goroutine.
 type Group struct {
-	deprecatedFields
-
 	cfg      Config
 	member   atomic.Pointer[Member] // Self, or what it became: see Member
 	hub      *Hub                   // nil: the group has its links to itself
@@ -84,7 +82,6 @@ func New(system *actor.ActorSystem, cfg Config) (*Group, error) {
 	if err := g.load(); err != nil {
 		return nil, err
 	}
-	g.deprecatedFields = g.cfg.deprecated()
 	return g, nil
 }
 

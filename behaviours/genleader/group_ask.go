@@ -202,7 +202,7 @@ func (g *Group) Inspect(ctx context.Context) (Inspection, error) {
 	}
 	select {
 	case in := <-ask.answer:
-		return in.withDeprecated(), nil
+		return in, nil
 	case <-g.gone:
 		return Inspection{}, ErrStopped
 	case <-ctx.Done():

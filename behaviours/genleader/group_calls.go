@@ -89,7 +89,7 @@ func (g *Group) callFor(ctx context.Context, from callSource, bounds Bounds, req
 	}
 	deadline := bounds.deadline(ctx)
 	w := g.waiter(deadline)
-	call := called{seq: g.seq.Add(1), only: bounds.term(ctx), request: request, deadline: deadline, session: from.session}
+	call := called{seq: g.seq.Add(1), only: bounds.Term, request: request, deadline: deadline, session: from.session}
 	if !g.arrive(arrival{call, w.answer, from.thinCaller}) {
 		w.timer.Stop()
 		return nil, g.stopped()

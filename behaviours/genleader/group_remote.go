@@ -83,7 +83,7 @@ func (r *remote) ask(ctx context.Context, bounds Bounds, session uint64, verb wi
 		return nil, err
 	case g.hasGone():
 		return nil, ErrStopped
-	case bounds.term(ctx) != 0: // this member never leads
+	case bounds.Term != 0: // this member never leads
 		return nil, ErrNoLeader
 	}
 	ctx, cancel := context.WithDeadline(ctx, bounds.deadline(ctx))

@@ -121,8 +121,6 @@ type Replica struct {
 	Voters   []string
 	Term     uint64
 
-	// Release 0.6 leaves the following fields zero.
-
 	Incarnation uint64 // see Group.Member
 	Applied     uint64 // see Group.Applied
 	Starting    bool   // no leader has confirmed since the replica's start that the replica is up to date

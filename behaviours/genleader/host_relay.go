@@ -72,7 +72,7 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 	case wire.Relay_FIND:
 		err = g.Diverged()
 	case wire.Relay_CALL:
-		answer.TellsNoReply = true
+		answer.TellsNoReply = true // a thin member of 0.8 reads it
 		answer.Data, err = g.callFor(ctx, callSource{identityOf(r.GetCaller()), r.GetSession()}, Bounds{Term: view.Term}, bytes.Join(r.GetRequests(), nil))
 	case wire.Relay_CAST:
 		for _, request := range r.GetRequests() {

@@ -52,9 +52,6 @@ type HubConfig struct {
 //
 // The transport tells the hub what it would tell a group: Deliver, LinkUp and LinkDown. Methods are safe for any goroutine.
 type Hub struct {
-	// Deprecated: This is a read-only copy. Keep what you gave to NewHub.
-	HubConfig
-
 	cfg    HubConfig
 	system *actor.ActorSystem
 
@@ -103,7 +100,7 @@ func NewHub(system *actor.ActorSystem, cfg HubConfig) (*Hub, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	return &Hub{
-		HubConfig: cfg, cfg: cfg, system: system, core: newHubCore(time.Now()), letRun: runtime.Gosched,
+		cfg: cfg, system: system, core: newHubCore(time.Now()), letRun: runtime.Gosched,
 		groups: map[string]*Group{}, out: map[lane]*outgoing{},
 	}, nil
 }

@@ -26,9 +26,6 @@ func (q *jobQueue) HandleLeaderCall(e *Election, _ From, req []byte) Answer {
 		return Reply(nil)
 	case "wait for a later callback":
 		e.shell.group.Cast("")
-	case "as release 0.6":
-		e.call = nil
-		e.Broadcast(q.next())
 	case "count":
 		return Reply(fmt.Append(nil, q.last))
 	case "add":
@@ -40,23 +37,14 @@ func (q *jobQueue) HandleLeaderCall(e *Election, _ From, req []byte) Answer {
 func (*jobQueue) Elected(*Election, *Member) []byte          { return nil }
 func (*jobQueue) HandleDown(*Election, Member, error) Answer { return NoReply() }
 
-// HandleCall makes the member believe that its leader is of release 0.6.
-func (*jobQueue) HandleCall(e *Election, _ any) (any, error) {
-	e.shell.core.state.sync.LogsTaken = false
-	return nil, nil
-}
-
 func newJobQueue() Behaviour { return &jobQueue{numberer{doubles: new(atomic.Int32)}} }
 
 func TestACallThatWasTakenIsNotRepeatedAtTheNextLeader(t *testing.T) {
-	for _, way := range []string{"broadcast and wait", "broadcast and reply", "wait for a later callback", "as release 0.6"} {
+	for _, way := range []string{"broadcast and wait", "broadcast and reply", "wait for a later callback"} {
 		for _, end := range []string{"leaves", "dies"} {
 			t.Run(way+", the leader "+end, func(t *testing.T) {
 				inGroupOf(t, newJobQueue, func(t *testing.T, n *net) {
 					leader, caller := n.roles()
-					if way == "as release 0.6" {
-						_, _ = caller.group.Call(t.Context(), nil)
-					}
 					n.mu.Lock()
 					n.cuts[[2]string{leader.group.Member().Name, caller.group.Member().Name}] = true // any answer is lost
 					n.mu.Unlock()

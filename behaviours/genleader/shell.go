@@ -205,7 +205,6 @@ func (s *shell) askLocal(e askLocal) {
 }
 
 func (s *shell) tell(e Event) {
-	s.group.cfg.tellDeprecated(e)
 	if s.group.cfg.Event != nil {
 		s.group.cfg.Event(e)
 	}
@@ -247,7 +246,6 @@ func (s *shell) announce(v View) {
 		s.group.cfg.Logger.Log(context.Background(), level, "group has a problem", slog.String("reason", v.Problem))
 	}
 	s.feeds.follow(v)
-	v = v.withDeprecated()
 	s.current = v
 	s.group.view.Store(&v)
 	s.tell(ViewChanged{v})

@@ -27,7 +27,7 @@ func TestNoOrderIsGivenThatAReplicaWouldIgnore(t *testing.T) {
 		leader, other := n.roles()
 		refusal := make(chan error, 1)
 		asHosted(leader.group, func(w *steward) {
-			w.heard(other.group.Member(), &wire.Frame{Version: 1}) // as release 0.6 sends it
+			w.heard(other.group.Member(), &wire.Frame{Version: 1}) // without TakesOrders
 			refusal <- w.checkOrder()
 		})
 		if err := <-refusal; !strings.Contains(fmt.Sprint(err), "upgrade it first") {

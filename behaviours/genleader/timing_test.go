@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
 	"github.com/gendac/gendac/bench/long"
 )
 
@@ -89,7 +88,6 @@ func TestAMemberRestartedWithAnotherLease(t *testing.T) {
 	}
 }
 
-// A leader of an older version logs no timing and names no length in its grants.
 func TestAProvisionalTimingGivesNoLease(t *testing.T) {
 	w := newWorld(1, "a1", "b1", "c1")
 	w.timing, w.rules.awaitsTiming = longLease, true
@@ -98,17 +96,10 @@ func TestAProvisionalTimingGivesNoLease(t *testing.T) {
 	}
 	w.run(time.Second)
 	a1, b1 := w.hosts["a1"], w.hosts["b1"]
-	grantWithoutLength := func() {
-		b := &wire.Heartbeat{Term: b1.core.term, Granted: true, Stamp: int64(w.now.Sub(b1.core.began))}
-		b1.take(received{from: a1.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: b}}}})
-	}
-	if grantWithoutLength(); len(w.held) > 0 || !a1.view.ForeignSafeAt.IsZero() {
+	if len(w.held) > 0 || !a1.view.ForeignSafeAt.IsZero() {
 		t.Fatalf("leases %v; unknown members are safe at %v", w.held, a1.view.ForeignSafeAt)
 	}
 	b1.take(timingWanted{usualTiming})
-	if grantWithoutLength(); b1.until.Sub(w.now) != usualTiming.Lease {
-		t.Fatalf("b1 holds its lease for %v", b1.until.Sub(w.now))
-	}
 	a1.take(timingWanted{usualTiming})
 	if w.run(100 * time.Millisecond); len(w.lapsed()) > 0 {
 		t.Errorf("%v have no lease", w.lapsed())

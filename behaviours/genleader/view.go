@@ -52,9 +52,6 @@ type View struct {
 	// Bootstrapped is when this group began: when the latest of its first voters was started, by the clock of that one. Terms,
 	// indexes and whatever counts from them are above its milliseconds since 1970. Zero: not known here.
 	Bootstrapped time.Time
-
-	// Deprecated: Use Members.
-	Standings []MemberStatus
 }
 
 func (v View) equal(o View) bool {
@@ -149,9 +146,6 @@ type Inspection struct {
 	// Strained is when most members last answered this leader much later than their links allow. Work that can wait should wait then. It is
 	// zero on other members, in a group without leases, and in one of up to eight replicas.
 	Strained time.Time
-
-	// Deprecated: Use Hibernating.
-	Resting bool
 }
 
 // A Peer is one other member as seen from here. Match to SafeAt are a leader's knowledge and zero elsewhere.

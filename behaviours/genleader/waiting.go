@@ -19,8 +19,7 @@ type leftWaitingError struct{}
 func (leftWaitingError) Error() string { return ErrUncertain.Error() }
 func (leftWaitingError) Unwrap() error { return ErrUncertain }
 
-// A noReplyError is ErrUncertain for a call that the leader has handled without a reply and without Wait. A leader of release 0.6 does
-// not say so, and each call that it leaves open is taken for one.
+// A noReplyError is ErrUncertain for a call that the leader has handled without a reply and without Wait.
 type noReplyError struct{}
 
 func (noReplyError) Error() string { return ErrUncertain.Error() }
@@ -41,14 +40,10 @@ func (overdueError) Unwrap() error { return ErrUncertain }
 // reason waits, for relayOvertime at most, for the error with which the call has ended at the leader.
 func (e overdueError) reason() error {
 	answer := (<-e.late).answer
-	switch err := farerror.Unpack(answer.GetFailure()); {
-	case !errors.Is(err, ErrUncertain):
-		return withCause(ErrUncertain, context.DeadlineExceeded)
-	case answer.GetTellsNoReply() || errors.Is(err, leftWaitingError{}):
+	if err := farerror.Unpack(answer.GetFailure()); errors.Is(err, ErrUncertain) {
 		return err
-	default:
-		return noReplyError{}
 	}
+	return withCause(ErrUncertain, context.DeadlineExceeded)
 }
 
 type relayResult struct {

@@ -51,7 +51,7 @@ func headerOf(ctx actor.Context) map[string]string {
 	return nil
 }
 
-// errorHeader carries an error to another member, on a DeadLetterResponse. Older releases and protoactor's remote see only the latter.
+// errorHeader carries an error to another member, on a DeadLetterResponse. Protoactor's remote sees only the latter.
 const errorHeader = "gendac-error"
 
 func farError(err error) *actor.MessageEnvelope {

@@ -8,12 +8,12 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// A LeanCarrier is a Carrier that knows which members read lean frames. These carry calls and their replies with less work than the
-// frames that every release reads. Port.Arrived takes both kinds.
+// A LeanCarrier is a Carrier that also takes lean frames. These carry calls and their replies with less work than protobuf
+// frames. Port.Arrived takes both kinds.
 type LeanCarrier interface {
 	Carrier
 	// CarryLean is Carry for the frame that consists of head and body, and keeps neither. Frames of both methods share one order. It
-	// returns errors.ErrUnsupported itself if the member's release does not read lean frames.
+	// returns errors.ErrUnsupported itself if the frame would have to wait for a link.
 	CarryLean(address string, head, body []byte) error
 }
 

@@ -12,7 +12,7 @@ import (
 // Watch, Unwatch and Stop of protoactor reach other members. A Watch is a monitor with protoactor's rules:
 //
 //  1. Watching twice is watching once.
-//  2. A restart is no end. Members of release 0.4 report the restart of an actor made with Props as its end, and ignore Stop.
+//  2. A restart is no end.
 //  3. The end comes as the system message Terminated, with AddressTerminated if the connection is lost, as from protoactor's remote.
 //  4. The end of the watcher takes its watches back.
 

@@ -16,7 +16,7 @@ import (
 // farProcess stands for every actor on another member, towards protoactor. PIDs keep it, so it outlives a Port.
 type farProcess plane
 
-// A Routed process takes the messages of a router of package active; programs have no use for it. Members of release 0.7 ignore the numbers.
+// A Routed process takes the messages of a router of package active; programs have no use for it.
 type Routed interface {
 	actor.Process
 	// SendRouted is SendUserMessage with the address of the router's member, and its number for the message. Zero is no number.

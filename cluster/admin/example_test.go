@@ -24,18 +24,16 @@ func Example() {
 	demo := program.Program{Cluster: "demo", Groups: []program.Group{till}}
 	n := startAlone(ctx, demo) // a main function calls demo.Main() instead, and gets n in Program.Run
 
-	client := admin.Client{Addr: n.Admin()}
-	for {
-		status, err := client.Status(ctx)
-		if err != nil {
-			log.Fatal(err)
-		}
-		if units := status.Groups; len(units) > 0 && units[0].Active != "" {
-			fmt.Println(units[0].Name, "is active on", units[0].Active)
-			break
-		}
-		time.Sleep(100 * time.Millisecond) // a new cluster needs a moment to start its units
+	if _, err := n.Control().AwaitActive(ctx, "till"); err != nil { // a new cluster needs a moment to start its units
+		log.Fatal(err)
 	}
+
+	client := admin.Client{Addr: n.Admin()}
+	status, err := client.Status(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(status.Groups[0].Name, "is active on", status.Groups[0].Active)
 	if err := n.Stop(ctx, node.Force()); err != nil {
 		log.Fatal(err)
 	}

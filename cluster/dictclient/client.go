@@ -7,6 +7,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // A Config says which dictionary, and who has it.
@@ -84,6 +85,6 @@ func (c *Client) Read(ctx context.Context, r gdict.Range, level gdict.Level) (gd
 		if err != nil {
 			return gdict.View{}, err
 		}
-		return gdict.ViewOf(rev, entries...), nil
+		return dicthost.ViewOf(rev, entries...), nil
 	})
 }

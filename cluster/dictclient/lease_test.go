@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // A way leads a client to a member, unless it is cut. It is what the network is elsewhere.
@@ -24,13 +25,13 @@ func (w *way) LeaderCallWithin(ctx context.Context, bounds genleader.Bounds, wri
 	if w.cut.Load() {
 		return nil, genleader.ErrNoLeader
 	}
-	request, err := gdict.ParseRequest(write)
+	request, err := dicthost.ParseRequest(write)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithDeadline(ctx, bounds.Until)
 	defer cancel()
-	return w.member.Relay(ctx, request)
+	return dicthost.Relay(ctx, w.member, request)
 }
 
 // leased runs f in virtual time, with a member, and a client that has a lease of 12 s and a key by it.

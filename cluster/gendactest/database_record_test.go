@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // recordFaults take the cluster's own state away, or back in time, and leave the databases as they are. All but back-up end every member.
@@ -105,7 +106,7 @@ func (b *backupOfRecord) restore(r *run) error {
 	cfg := genleader.Config{Self: genleader.Member{Name: first}, Witness: r.spec.Members[first].Witness, Expect: len(r.names)}
 	cfg.Storage = r.driveOf(first).open()
 	b.pauses = append(b.pauses, r.causes.begin(cause{kind: paused | withheld})...)
-	return genleader.Seed(cfg, now, gdict.ImageOf(entries, uint64(now.UnixMicro())))
+	return genleader.Seed(cfg, now, dicthost.ImageOf(entries, uint64(now.UnixMicro())))
 }
 
 func (d *database) resume(r *run) error {

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
@@ -129,15 +130,15 @@ func TestAGroupLeavesAServerThatWorkersCannotReach(t *testing.T) {
 	inScene(t, cutShop, func(s scene) {
 		leader := s.run.leader()
 		followers := without(cutServers, leader.Name())
-		open := func(m *Member) *replicated.State[[]string, string, int] {
-			seats, err := replicated.Open(opener(m), "seats", seatsUpTo(3))
+		seats := replicated.Of("seats", seatsUpTo(3))
+		open := func(m *Member) {
+			_, err := opener(m)("seats", genleader.Config{Behaviour: seats.New()})
 			s.is(err, nil)
-			return seats
 		}
 		for _, name := range cutServers {
 			open(s.named(name))
 		}
-		thin := open(s.named("web1"))
+		open(s.named("web1"))
 		actorstest.Sleep(8 * time.Second)
 		_, err := leader.core.TransferLeadership(s.ctx, "seats", followers[0])
 		s.is(err, nil)
@@ -147,7 +148,7 @@ func TestAGroupLeavesAServerThatWorkersCannotReach(t *testing.T) {
 		s.is(showsAlarm(leader, "unreachable: web1 cannot reach "+followers[0]+", which leads the group seats", true), nil)
 		open(leader)
 		actorstest.Sleep(10 * time.Second)
-		s.wants(fmt.Sprint(thin.Call(s.ctx, "a")), "1 <nil>")
+		s.wants(fmt.Sprint(seats.Call(s.ctx, s.named("web1").System(), "a")), "1 <nil>")
 		s.is(showsAlarm(leader, "unreachable", false), nil)
 	})
 }

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
@@ -288,22 +290,23 @@ func seatsUpTo(most int) func(*[]string, string) (int, error) {
 
 func TestAThinMemberCallsCastsAndReads(t *testing.T) {
 	inScene(t, serversAndOne, func(s scene) {
-		var thin *replicated.State[[]string, string, int] // the last member's
+		seats := replicated.Of("seats", seatsUpTo(3))
+		var thin *actor.ActorSystem // the last member's
 		for _, m := range s.Members() {
-			var err error
-			thin, err = replicated.Open(opener(m), "seats", seatsUpTo(3))
+			_, err := opener(m)("seats", genleader.Config{Behaviour: seats.New()})
 			s.is(err, nil)
+			thin = m.System()
 		}
-		s.is(errors.Join(thin.Cast("a"), thin.Cast("b")), nil)
-		s.is(thin.Read(s.ctx, func(*[]string) {}), nil) // the next read must replace this copy
-		s.wants(fmt.Sprint(thin.Call(s.ctx, "c")), "3 <nil>")
-		_, err := thin.Call(s.ctx, "d")
+		s.is(errors.Join(seats.Cast(s.ctx, thin, "a"), seats.Cast(s.ctx, thin, "b")), nil)
+		s.is(seats.Read(s.ctx, thin, func(*[]string) {}), nil) // the next read must replace this copy
+		s.wants(fmt.Sprint(seats.Call(s.ctx, thin, "c")), "3 <nil>")
+		_, err := seats.Call(s.ctx, thin, "d")
 		s.is(err, errSoldOut)
-		s.is(thin.Read(s.ctx, func(seats *[]string) { s.wants(*seats, "[a b c]") }), nil)
+		s.is(seats.Read(s.ctx, thin, func(seats *[]string) { s.wants(*seats, "[a b c]") }), nil)
 		for _, m := range s.Members()[:3] {
 			s.is(m.core.Groups.Leave(s.ctx), nil)
 		}
-		_, err = thin.Call(s.ctx, "e")
+		_, err = seats.Call(s.ctx, thin, "e")
 		s.is(err, genleader.ErrNoLeader)
 		s.is(err, context.DeadlineExceeded)
 	})
@@ -357,23 +360,6 @@ func TestAThinProcessThatHasOnlyCastIsReported(t *testing.T) {
 		time.Sleep(16 * time.Second)
 		s.is(seats.Read(s.ctx, s.named("server1").System(), func(seats *[]string) { s.wants(*seats, "[a worker1]") }), nil)
 	}, Leaders(seats))
-}
-
-func TestAGroupIsOpenedAgainOnlyWithItsFunction(t *testing.T) {
-	inScene(t, serversAndOne, func(s scene) {
-		sell := seatsUpTo(8)
-		for i, m := range slices.Repeat(s.Members(), 2) {
-			seats, err := replicated.Open(opener(m), "seats", sell)
-			if s.is(err, nil); err != nil {
-				return
-			}
-			s.wants(fmt.Sprint(seats.Call(s.ctx, "a")), fmt.Sprint(i+1, " <nil>"))
-			_, err = replicated.Open(opener(m), "seats", func(*[]string, string) (int, error) { return 0, nil })
-			s.is(err, genleader.ErrOpen)
-			_, err = replicated.Open(opener(m), "seats", func(*int, string) (int, error) { return 0, nil })
-			s.is(err, genleader.ErrOpen)
-		}
-	})
 }
 
 func TestAReleaseRewritesNoHistory(t *testing.T) {

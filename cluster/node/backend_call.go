@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // CallEntity answers POST /v1/call/ of the admin API.
@@ -44,7 +45,7 @@ func (b backend) followEntities(ctx context.Context) (stop func(), err error) {
 	if err := b.core.Observe(ctx); err != nil {
 		return nil, err
 	}
-	if remote := b.Dict().EntityData(); remote != nil {
+	if remote := dicthost.EntityData(b.Dict()); remote != nil {
 		return remote.FollowCatalog(ctx)
 	}
 	return func() {}, nil

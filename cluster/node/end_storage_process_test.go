@@ -30,11 +30,8 @@ func TestAMemberIsDoneOnlyWhenItsUsersGroupsHaveClosedTheirStorage(t *testing.T)
 	c := newRestorable(t)
 	owner := disk.Owner{Cluster: "c", Group: "tickets", Member: "a1"}
 	storage := &slowlyClosing{Storage: rig.Must(disk.Open(filepath.Join(t.TempDir(), "tickets"), owner, 1))}
-	open := func(name string, cfg genleader.Config) (*genleader.Group, error) {
-		cfg.Storage = storage
-		return c.nodes["a1"].Group(name, cfg)
-	}
-	c.ok(replicated.Open(open, "tickets", func(sold *int, _ string) (int, error) { return *sold, nil }))
+	tickets := replicated.Of("tickets", func(sold *int, _ string) (int, error) { return *sold, nil })
+	c.ok(c.nodes["a1"].Group("tickets", genleader.Config{Behaviour: tickets.New(), Storage: storage}))
 	n := c.nodes["a1"]
 	c.kill("a1")
 	rig.Receive(t, n.Done(), time.Minute, "the end of a1")

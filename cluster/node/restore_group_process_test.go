@@ -26,17 +26,16 @@ func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 	t.Parallel()
 	c, ctx := newRestorable(t), amply(t)
 	sold := 0
+	tickets := replicated.Of("tickets", func(sold *int, _ string) (int, error) { *sold++; return *sold, nil })
 	sellEverywhere := func() {
 		t.Helper()
-		var rolls []*replicated.State[int, string, int]
-		for _, name := range []string{"a1", "w1", "b1"} { // b1 is last, and so has every ticket
-			roll, err := replicated.Open(c.nodes[name].Group, "tickets", func(sold *int, _ string) (int, error) { *sold++; return *sold, nil })
-			c.ok(roll, err)
-			rolls = append(rolls, roll)
+		names := []string{"a1", "w1", "b1"} // b1 is last, and so has every ticket
+		for _, name := range names {
+			c.ok(c.nodes[name].Group("tickets", genleader.Config{Behaviour: tickets.New()}))
 		}
-		for _, roll := range rolls {
+		for _, name := range names {
 			sold++
-			if number, err := roll.Call(ctx, "guest"); number != sold {
+			if number, err := tickets.Call(ctx, c.nodes[name].System(), "guest"); number != sold {
 				t.Fatalf("sold number %d, want %d: %v", number, sold, err)
 			}
 		}

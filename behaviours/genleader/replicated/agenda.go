@@ -29,7 +29,7 @@ type agenda struct {
 //  6. If a collected answer has not arrived, the member says so. The leader then broadcasts IfGivenUp as a plain request before it dismisses.
 //  7. The leader dismisses a waiter whose process is gone, and one that nobody asks for unless its member owes the word of 5 and 6.
 //
-// Release 0.7 lacks 5 and 6, and applies their entries with the same result. So Unconfirmed guides only the leader, and is in no digest.
+// The entries of 5 and 6 change no stored digest. So Unconfirmed guides only the leader, and is in no digest.
 type waiter struct {
 	Caller    genleader.Member `json:"caller"` // zero: nobody waits
 	IfGivenUp []byte           `json:"if_given_up"`

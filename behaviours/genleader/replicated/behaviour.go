@@ -72,7 +72,7 @@ func (b *behaviour[S, Req, Reply]) StateDigest() uint64 {
 	return digestOf(b.state, b.digested) + b.agenda.digest()
 }
 
-// CanCompare relies on the snapshot while replicas of release 0.6 keep the log from having types.
+// CanCompare relies on the snapshot while the log has no types.
 func (b *behaviour[S, Req, Reply]) CanCompare() bool {
 	return b.hasDigested && (b.hasTypes() || b.unknown.stored == nil)
 }

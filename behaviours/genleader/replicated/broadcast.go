@@ -9,8 +9,8 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-// A broadcast is a callID, perhaps a stamp, and a body: an encoded request or a command. It is a stored format. Release 0.6 reads neither stamps
-// nor commands, and meets them only once a function that takes an Entry has been in effect.
+// A broadcast is a callID, perhaps a stamp, and a body: an encoded request or a command. It is a stored format. It has stamps
+// and commands only once a function that takes an Entry has been in effect.
 type broadcast struct {
 	id     callID
 	time   int64 // the group's time, in Unix nanoseconds; zero without a stamp

@@ -86,7 +86,7 @@ func (k *Kind[S, Req, Reply]) OnDown(request func(who genleader.Member) Req) *Ki
 	return k
 }
 
-func (k *Kind[S, Req, Reply]) state(ctx context.Context, system *actor.ActorSystem) (s State[S, Req, Reply], err error) {
+func (k *Kind[S, Req, Reply]) state(ctx context.Context, system *actor.ActorSystem) (s handle[S, Req, Reply], err error) {
 	if s.group, err = k.Group(ctx, system); err != nil {
 		return s, err
 	}
@@ -99,7 +99,12 @@ func (k *Kind[S, Req, Reply]) state(ctx context.Context, system *actor.ActorSyst
 	return s, nil
 }
 
-// Call is State.Call. While the group does not run on the member, it waits as genleader.Kind.Group does.
+// Call has every replica apply a request, and returns the result. By then a majority has the request. A panic of apply is returned as a
+// *process.PanicError, and logged. A request of more than 4 MiB is refused. On a thin member, an error of apply keeps its text and works with
+// errors.Is, but loses its type.
+//
+// Other errors are those of genleader.Group.LeaderCall: after genleader.ErrUncertain the request may have been applied, or may still be.
+// While the group does not run on the member, it waits as genleader.Kind.Group does.
 //
 // After Entry.Wait, Call waits for the answer until ctx ends, across changes of the leader, and then fails with ErrGaveUp. If some version takes
 // an Entry, Call may go on for a second after ctx has ended, and then still return an answer. A call that was left waiting and fails,
@@ -112,7 +117,8 @@ func (k *Kind[S, Req, Reply]) Call(ctx context.Context, system *actor.ActorSyste
 	return s.call(ctx, ctx, request, func(ctx context.Context) (*genleader.Group, error) { return k.Group(ctx, system) })
 }
 
-// Cast is State.Cast. It waits only while the group does not run on the member.
+// Cast sends a request, which is lost without a leader. An error says that it was not sent. It waits only while the group does not run on
+// the member.
 func (k *Kind[S, Req, Reply]) Cast(ctx context.Context, system *actor.ActorSystem, request Req) error {
 	s, err := k.state(ctx, system)
 	if err != nil {
@@ -121,7 +127,9 @@ func (k *Kind[S, Req, Reply]) Cast(ctx context.Context, system *actor.ActorSyste
 	return s.Cast(request)
 }
 
-// Read is State.Read.
+// Read calls read with a state that has every request which was acknowledged before, on any member. It needs a majority. Read must be
+// quick, and must neither change the state nor keep a part of it. A thin member fetches the whole state if that has changed, which a
+// [Question] avoids.
 func (k *Kind[S, Req, Reply]) Read(ctx context.Context, system *actor.ActorSystem, read func(state *S)) error {
 	s, err := k.state(ctx, system)
 	if err != nil {
@@ -139,9 +147,6 @@ func (k *Kind[S, Req, Reply]) Deadline(ctx context.Context, system *actor.ActorS
 	}
 	asked := time.Now()
 	answer, err := g.Consult(ctx, []byte{timeTopic})
-	if errors.Is(err, genleader.ErrUnsupported) { // a leader of release 0.7 keeps the time of its wall clock
-		return groupTime, nil
-	}
 	var present time.Time
 	if err := cmp.Or(err, present.UnmarshalBinary(answer)); err != nil {
 		return time.Time{}, err
@@ -158,7 +163,7 @@ func (b *behaviour[S, Req, Reply]) CallTyped(ctx context.Context, g *genleader.G
 	if !fits {
 		return nil, fmt.Errorf("%w: got %T, want %T", genleader.ErrUnsupported, request, typed)
 	}
-	s := State[S, Req, Reply]{replica: b, group: g, isThin: g.Config().Thin}
+	s := handle[S, Req, Reply]{replica: b, group: g, isThin: g.Config().Thin}
 	ended, end := context.WithCancelCause(ctx)
 	end(errCannotWait)
 	return s.call(ctx, ended, typed, func(context.Context) (*genleader.Group, error) { return g, nil })

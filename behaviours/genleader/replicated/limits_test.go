@@ -40,7 +40,7 @@ func TestAStateThatASnapshotWouldChangeIsRefusedAndShown(t *testing.T) {
 		}
 		t.Run(want, func(t *testing.T) {
 			inNet(t, func(t *testing.T, n *net) {
-				a := must(replicated.Open(n.open, "a", apply))
+				a := must(replicated.OpenBare(n.open, "a", apply))
 				shows := func(when, want string) {
 					actorstest.Sleep(0)
 					if got := a.Group().View().Problem; !strings.Contains(got, want) || (got == "") != (want == "") {
@@ -57,7 +57,7 @@ func TestAStateThatASnapshotWouldChangeIsRefusedAndShown(t *testing.T) {
 				shows("after the repair", "")
 
 				must(a.Call(t.Context(), true))
-				b := must(replicated.Open(n.open, "b", apply))
+				b := must(replicated.OpenBare(n.open, "b", apply))
 				shows("after a member has come", want)
 				if err := b.Read(t.Context(), func(*stock) {}); err == nil {
 					t.Error("the new member serves a state")
@@ -85,8 +85,8 @@ func TestEveryMemberLogsAPanicOfApply(t *testing.T) {
 			return n.open(name, cfg)
 		}
 		apply := func(*int, int) (int, error) { panic("boom") }
-		a := must(replicated.Open(open, "a", apply))
-		must(replicated.Open(open, "b", apply))
+		a := must(replicated.OpenBare(open, "a", apply))
+		must(replicated.OpenBare(open, "b", apply))
 		_, err := a.Call(t.Context(), 0)
 		actorstest.Sleep(time.Second)
 		if err == nil || lines.Load() != 2 {
@@ -97,7 +97,7 @@ func TestEveryMemberLogsAPanicOfApply(t *testing.T) {
 
 func TestALargeRequestIsRefusedAtOnce(t *testing.T) {
 	inNet(t, func(t *testing.T, n *net) {
-		a := must(replicated.Open(n.open, "a", func(calls *int, _ string) (int, error) { *calls++; return *calls, nil }))
+		a := must(replicated.OpenBare(n.open, "a", func(calls *int, _ string) (int, error) { *calls++; return *calls, nil }))
 		if _, err := a.Call(t.Context(), strings.Repeat("y", 4<<20)); err == nil || !strings.Contains(err.Error(), "4194306 bytes") {
 			t.Error(err)
 		}

@@ -30,62 +30,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"time"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
-// A State is this member's handle of a replicated S, which requests of type Req change. Its methods are for any goroutine.
-type State[S, Req, Reply any] struct {
+// A handle is this member's part of a running group.
+type handle[S, Req, Reply any] struct {
 	replica *behaviour[S, Req, Reply]
 	group   *genleader.Group
 	isThin  bool
 }
 
-// Open opens this member's part of a group that nothing restarts, and that has no versions; [Of] declares one that has both. Pass the method
-// Group of a node.Node as open.
-//
-// The group outlasts an actor that opens it. If it is open with the same function, as after a restart of that actor, Open returns another
-// handle of it; a closure keeps the variables of the first Open. With another function, the error is genleader.ErrOpen.
-//
-// Deprecated: Use [Of] with the same name and function, in Leaders of program.Program or node.Config. To open a group at run time, spawn
-// the Props of that Kind.
-func Open[S, Req, Reply any](
-	open func(string, genleader.Config) (*genleader.Group, error), name string, apply func(state *S, request Req) (Reply, error),
-) (*State[S, Req, Reply], error) {
-	if apply == nil {
-		return nil, fmt.Errorf("replicated: %s: apply is nil", name)
-	}
-	if err := checkTypes[S, Req, Reply](); err != nil {
-		return nil, fmt.Errorf("replicated: %s: %w", name, err)
-	}
-	replica := newBehaviour([]version[S, Req, Reply]{{plain: apply}}, nil)
-	group, err := open(name, genleader.Config{Behaviour: replica})
-	if opened, is := errors.AsType[*genleader.OpenError](err); is {
-		running, fits := opened.Group.Config().Behaviour.(*behaviour[S, Req, Reply])
-		if fits && reflect.ValueOf(running.versions[0].plain).Pointer() == reflect.ValueOf(apply).Pointer() {
-			replica, group, err = running, opened.Group, nil
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &State[S, Req, Reply]{replica: replica, group: group, isThin: group != nil && group.Config().Thin}, nil
-}
-
-// Call has every replica apply a request, and returns the result. By then a majority has the request. A panic of apply is returned as a
-// *process.PanicError, and logged. A request of more than 4 MiB is refused. On a thin member, an error of apply keeps its text and works with
-// errors.Is, but loses its type.
-//
-// Other errors are those of genleader.Group.LeaderCall: after genleader.ErrUncertain the request may have been applied, or may still be.
-func (s *State[S, Req, Reply]) Call(ctx context.Context, request Req) (reply Reply, err error) {
-	return s.call(ctx, ctx, request, func(context.Context) (*genleader.Group, error) { return s.group, nil })
-}
-
 // call gives up when waitCtx ends, if it is left waiting.
-func (s *State[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, find func(context.Context) (*genleader.Group, error)) (reply Reply, err error) {
+func (s *handle[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, find func(context.Context) (*genleader.Group, error)) (reply Reply, err error) {
 	id := thinCall
 	if !s.isThin {
 		id = s.replica.callers.begin()
@@ -118,8 +77,7 @@ func (s *State[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, f
 	return reply, err
 }
 
-// Cast sends a request and does not wait. It is lost without a leader. An error says that it was not sent.
-func (s *State[S, Req, Reply]) Cast(request Req) error {
+func (s *handle[S, Req, Reply]) Cast(request Req) error {
 	msg, err := s.replica.message(callID{}, request)
 	if err != nil {
 		return err
@@ -131,10 +89,7 @@ func (s *State[S, Req, Reply]) Cast(request Req) error {
 	return nil
 }
 
-// Read calls read with a state that has every request which was acknowledged before, on any member. It needs a majority. Read must be
-// quick, and must neither change the state nor keep a part of it. A thin member fetches the whole state if that has changed, which a
-// [Question] avoids.
-func (s *State[S, Req, Reply]) Read(ctx context.Context, read func(state *S)) error {
+func (s *handle[S, Req, Reply]) Read(ctx context.Context, read func(state *S)) error {
 	err := s.replica.read(ctx, s.group, read)
 	s.replica.group.Count(ctx, err)
 	return err
@@ -176,6 +131,3 @@ func (b *behaviour[S, Req, Reply]) lockForReading(ctx context.Context) error {
 		return fmt.Errorf("%w (%w)", genleader.ErrBehind, context.Cause(ctx))
 	}
 }
-
-// Group returns the group, which has the view of who leads, and Leave.
-func (s *State[S, Req, Reply]) Group() *genleader.Group { return s.group }

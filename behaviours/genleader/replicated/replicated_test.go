@@ -2,6 +2,7 @@ package replicated_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -69,9 +70,9 @@ func must[T any](v T, err error) T {
 
 func TestAMemberThatJoinsGoesOnWithTheState(t *testing.T) {
 	inNet(t, func(t *testing.T, n *net) {
-		a := must(replicated.Open(n.open, "a", book))
+		a := must(replicated.OpenBare(n.open, "a", book))
 		must(a.Call(t.Context(), "ann"))
-		b := must(replicated.Open(n.open, "b", book))
+		b := must(replicated.OpenBare(n.open, "b", book))
 		if seat, err := b.Call(t.Context(), `\ufffd`); seat != 2 || err != nil {
 			t.Errorf("seat %d: %v", seat, err)
 		}
@@ -90,7 +91,7 @@ func TestAMemberThatJoinsGoesOnWithTheState(t *testing.T) {
 
 func TestAPanicOfApplyFailsOnlyItsCall(t *testing.T) {
 	inNet(t, func(t *testing.T, n *net) {
-		a := must(replicated.Open(n.open, "a", func(_ *struct{}, by int) (int, error) { return 6 / by, nil }))
+		a := must(replicated.OpenBare(n.open, "a", func(_ *struct{}, by int) (int, error) { return 6 / by, nil }))
 		if _, err := a.Call(t.Context(), 0); !errors.As(err, new(*process.PanicError)) {
 			t.Error(err)
 		}
@@ -100,14 +101,18 @@ func TestAPanicOfApplyFailsOnlyItsCall(t *testing.T) {
 	})
 }
 
-func refusalOf[S any]() error {
-	opened := func(string, genleader.Config) (*genleader.Group, error) { return nil, nil }
-	_, err := replicated.Open(opened, "g", func(*S, int) (int, error) { return 0, nil })
-	return err
+func refusalOf[S any]() (err error) {
+	defer func() {
+		if why := recover(); why != nil {
+			err = fmt.Errorf("%v", why)
+		}
+	}()
+	replicated.Of("g", func(*S, int) (int, error) { return 0, nil })
+	return nil
 }
 
 func TestTypesThatJSONWouldLoseAreRefused(t *testing.T) {
-	type hidden struct{ sold int } //nolint:unused // Open finds it by reflection
+	type hidden struct{ sold int } //nolint:unused // Of finds it by reflection
 	type tree struct {
 		At    time.Time
 		Below map[int][]*tree
@@ -136,7 +141,7 @@ func TestOnlyTheReplicaThatDiffersRefusesEveryUse(t *testing.T) {
 		adds := func(step int) func(*int, int) (int, error) {
 			return func(sum *int, _ int) (int, error) { *sum += step; return *sum, nil }
 		}
-		a, same, other := must(replicated.Open(n.open, "a", adds(1))), must(replicated.Open(n.open, "b", adds(1))), must(replicated.Open(n.open, "c", adds(2)))
+		a, same, other := must(replicated.OpenBare(n.open, "a", adds(1))), must(replicated.OpenBare(n.open, "b", adds(1))), must(replicated.OpenBare(n.open, "c", adds(2)))
 		var callers sync.WaitGroup
 		for range 8 {
 			callers.Go(func() {

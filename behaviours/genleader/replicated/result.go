@@ -21,7 +21,7 @@ type callID [16]byte
 
 var thinCall = callID{15: 1}
 
-// These callIDs say more about a waiter, in a way that release 0.7 ignores: see waiter.
+// These callIDs say more about a waiter: see waiter.
 var (
 	confirmingCall  = callID{15: 2} // the caller will say whether the answer has arrived
 	undeliveredCall = callID{15: 3} // the answer has not arrived

@@ -36,7 +36,7 @@ func TestOneWallClockDoesNotDecide(t *testing.T) {
 			"two of four jump alike":       {then: wrong, peers: []Peer{peer(wrong, 0, true), right, right}},
 			"it is cut off":                {then: wrong, peers: []Peer{down, down}},
 			"it is alone":                  {then: wrong, late: wrong},
-			"its peers are of release 0.7": {then: wrong, peers: []Peer{older}, late: wrong},
+			"its peers tell no time":       {then: wrong, peers: []Peer{older}, late: wrong},
 			"a second clock confirms it":   {then: wrong, peers: []Peer{peer(wrong, 0, true)}, soon: wrong, late: wrong},
 		} {
 			synctest.Test(t, func(t *testing.T) {

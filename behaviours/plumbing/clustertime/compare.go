@@ -14,7 +14,7 @@ const (
 	mostAsked    = 4
 )
 
-// A Reading is what a member answers when it is asked for the time. Members of release 0.7 give the zero value.
+// A Reading is what a member answers when it is asked for the time. The zero value says nothing.
 type Reading struct {
 	Wall         time.Time `json:"wall"`
 	Cluster      time.Time `json:"cluster"`

@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/links/reach"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // cuts is what a member knows of broken links between running members. Package reach has the rules.
@@ -55,7 +56,7 @@ func cutAlarms(n *Member, s *store.Specification, view genleader.View) []admin.A
 		isThere := order.Active.Member.Name == r.Member && order.LostAt.IsZero()
 		return isThere && view.Leader.Name != "" && !reaches(n.transport, r.Member) // without a leader the order may be old
 	}
-	key, since := n.dict.WaitingRead()
+	key, since := dicthost.WaitingRead(n.dict)
 	return slices.Concat(
 		n.cuts.voter.Alarms(), n.cuts.caller.Alarms(n.cfg.Name, isCut, s.Spec.Timing.StartAfter.Std()), fitness.ReadAlarms(n.cfg.Name, key, since),
 		n.Groups.CutAlarms(),

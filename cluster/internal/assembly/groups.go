@@ -10,6 +10,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // ClusterGroup is the group that decides for the cluster. Names that begin like it are not for users.
@@ -61,7 +62,7 @@ func (n *Member) OpenedDict(name string) (dict *gdict.Dict, joined func() error,
 	if !open || name == ClusterGroup {
 		return nil, nil, n.notOpen(name)
 	}
-	dict, is := gdict.DictOf(group.Config().Behaviour)
+	dict, is := dicthost.DictOf(group.Config().Behaviour)
 	if !is {
 		return nil, nil, fmt.Errorf("%w: %q is open, and no dictionary", admin.ErrGroupNotOpen, name)
 	}

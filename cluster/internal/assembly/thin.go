@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // A thin member runs the same agent on the same cache as any other, and its dictionary has only these keys:
@@ -70,12 +71,12 @@ func (cfg Config) mayHostEntities(s *store.Specification) bool {
 
 // dictionaryOptions keep room for the cluster's own keys: failover needs the dictionary too, so users must not be able to fill it.
 func (cfg Config) dictionaryOptions() []gdict.Option {
-	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary), gdict.MaxSessions(maxSessions), gdict.EntityLayout(entitylayout.Keys{}))
+	options := append(store.Room(ownDictionary), gdict.MaxTotal(cfg.MaxDictionary), gdict.MaxSessions(maxSessions), dicthost.EntityLayout(entitylayout.Keys{}))
 	if !cfg.isThin() {
 		return options
 	}
-	parts := append(store.ThinParts(cfg.Name), gdict.Part{Prefix: settledFileKey})
-	return append(options, gdict.Thin(parts...), gdict.Logger(cfg.Logger))
+	parts := append(store.ThinParts(cfg.Name), dicthost.Part{Prefix: settledFileKey})
+	return append(options, dicthost.Thin(parts...), dicthost.Logger(cfg.Logger))
 }
 
 // keep begins to follow a prefix, and returns a channel that is closed when it is there.
@@ -189,7 +190,7 @@ func (f *following) serve(cfg Config, s *store.Specification) {
 	}
 	if cfg.mayHostEntities(s) {
 		f.catalog.Do(func() {
-			go func() { _, _ = f.dict.EntityData().FollowCatalog(context.Background()) }() // it fails only when the member ends
+			go func() { _, _ = dicthost.EntityData(f.dict).FollowCatalog(context.Background()) }() // it fails only when the member ends
 		})
 	}
 	for _, rules := range s.Units.Groups() {

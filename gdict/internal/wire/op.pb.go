@@ -3041,7 +3041,7 @@ type Followed struct {
 	Containing    []byte                 `protobuf:"bytes,3,opt,name=containing,proto3" json:"containing,omitempty"`
 	Next          []byte                 `protobuf:"bytes,4,opt,name=next,proto3" json:"next,omitempty"`
 	Loaded        bool                   `protobuf:"varint,5,opt,name=loaded,proto3" json:"loaded,omitempty"`
-	WithoutData   bool                   `protobuf:"varint,6,opt,name=without_data,json=withoutData,proto3" json:"without_data,omitempty"` // the data of entities is left out; release 0.5 sends it nevertheless
+	WithoutData   bool                   `protobuf:"varint,6,opt,name=without_data,json=withoutData,proto3" json:"without_data,omitempty"` // the data of entities is left out
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3128,7 +3128,7 @@ type Excerpt struct {
 	Count         uint64                 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"` // of all entries of the dictionary
 	Size          uint64                 `protobuf:"varint,6,opt,name=size,proto3" json:"size,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,7,opt,name=limits,proto3" json:"limits,omitempty"`
-	Edited        []byte                 `protobuf:"bytes,8,opt,name=edited,proto3,oneof" json:"edited,omitempty"` // one byte for each bucket of states that was edited; release 0.5 lacks the field
+	Edited        []byte                 `protobuf:"bytes,8,opt,name=edited,proto3,oneof" json:"edited,omitempty"` // one byte for each bucket of states that was edited
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3278,7 +3278,7 @@ type Page struct {
 	Entries       []*Entry               `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
 	Next          []byte                 `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`                                      // the key at which the next page begins; empty: there is none
 	Rev           uint64                 `protobuf:"varint,4,opt,name=rev,proto3" json:"rev,omitempty"`                                       // of the dictionary that has answered a query
-	TakesBatches  bool                   `protobuf:"varint,5,opt,name=takes_batches,json=takesBatches,proto3" json:"takes_batches,omitempty"` // false in release 0.5
+	TakesBatches  bool                   `protobuf:"varint,5,opt,name=takes_batches,json=takesBatches,proto3" json:"takes_batches,omitempty"` // always set: a thin member of 0.8 reads one range at a time without it
 	More          []*Page                `protobuf:"bytes,6,rep,name=more,proto3" json:"more,omitempty"`                                      // for the first queries of Query.more, as of the same rev
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3363,7 +3363,7 @@ type Query struct {
 	To      []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"` // empty: no end
 	Limit   uint64                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	Reverse bool                   `protobuf:"varint,4,opt,name=reverse,proto3" json:"reverse,omitempty"`
-	// Release 0.5 ignores the rest: further queries, and the fields of entitydata.Filter.
+	// Further queries, and the fields of entitydata.Filter.
 	More          []*Query `protobuf:"bytes,5,rep,name=more,proto3" json:"more,omitempty"`
 	KeysOnly      bool     `protobuf:"varint,6,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
 	StoredFrom    int64    `protobuf:"varint,7,opt,name=stored_from,json=storedFrom,proto3" json:"stored_from,omitempty"`

@@ -1,6 +1,6 @@
 package entitydata
 
-// A Filter says what a server may leave out of a page. A server of release 0.5 leaves out nothing, so a reader must not rely on it.
+// A Filter says what a server may leave out of a page. A reader must not rely on that.
 type Filter struct {
 	// KeysOnly leaves out the values.
 	KeysOnly bool

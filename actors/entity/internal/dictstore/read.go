@@ -6,6 +6,7 @@ import (
 	"iter"
 
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
@@ -14,7 +15,7 @@ import (
 var keysOnly = entitydata.Filter{KeysOnly: true}
 
 // IsRemote reports whether reads cost a request.
-func (s *Store) IsRemote() bool { return s.dict.EntityData() != nil }
+func (s *Store) IsRemote() bool { return dicthost.EntityData(s.dict) != nil }
 
 func rangeOfKey(key string) entitydata.Range { return entitydata.Range{From: key, To: key + "\x00"} }
 
@@ -29,7 +30,7 @@ func remoteRange(r gdict.Range, filter entitydata.Filter) entitydata.Range {
 }
 
 func (s *Store) read(ctx context.Context, ranges ...entitydata.Range) ([]entitydata.Page, error) {
-	pages, err := s.dict.EntityData().Read(ctx, ranges...)
+	pages, err := dicthost.EntityData(s.dict).Read(ctx, ranges...)
 	if err != nil {
 		return nil, Translate(err)
 	}
@@ -47,7 +48,7 @@ func viewOf(pages []entitydata.Page) gdict.View {
 	if len(entries) == 0 {
 		return gdict.View{}
 	}
-	return gdict.ViewOf(pages[0].Rev, entries...)
+	return dicthost.ViewOf(pages[0].Rev, entries...)
 }
 
 // viewWith returns a view in which some keys can be looked up.

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
@@ -49,7 +50,7 @@ func (s *Store) Version(of storage.Address) uint64 {
 
 // EditedAt returns when a remote store last heard that somebody other than a unit may have written a record.
 func (s *Store) EditedAt(of storage.Address) time.Time {
-	return s.dict.EntityData().EditedAt(AllGroups + of.Group + "/" + entitylayout.States + of.Key)
+	return dicthost.EntityData(s.dict).EditedAt(AllGroups + of.Group + "/" + entitylayout.States + of.Key)
 }
 
 // Namesake returns the message that now has the sender, receiver and name of a named message from Inbox.

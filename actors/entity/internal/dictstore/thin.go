@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // followWithin is how long a thin member may take to load the catalog, if the caller has set no deadline.
@@ -13,7 +14,7 @@ const followWithin = 30 * time.Second
 // FollowCatalog makes the keys of all groups local on a thin member, except for their data, until stop is called. Entities read the catalog
 // with methods that cannot fail, and would wait for a server otherwise.
 func FollowCatalog(ctx context.Context, dict *gdict.Dict) (stop func(), err error) {
-	remote := dict.EntityData()
+	remote := dicthost.EntityData(dict)
 	if remote == nil {
 		return func() {}, nil
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // A worker is a thin member with its only server.
@@ -51,8 +52,8 @@ func check(t *testing.T, err error) {
 }
 
 func startWorker(t *testing.T) *worker {
-	limit, quiet := gdict.MaxOps(1<<16), gdict.Logger(slog.New(slog.DiscardHandler))
-	w := &worker{server: gdict.New(gdict.EntityLayout(entitylayout.Keys{}), limit), dict: gdict.New(gdict.EntityLayout(entitylayout.Keys{}), limit, quiet, gdict.Thin(gdict.Part{Prefix: "epoch/"}))}
+	limit, quiet := gdict.MaxOps(1<<16), dicthost.Logger(slog.New(slog.DiscardHandler))
+	w := &worker{server: gdict.New(dicthost.EntityLayout(entitylayout.Keys{}), limit), dict: gdict.New(dicthost.EntityLayout(entitylayout.Keys{}), limit, quiet, dicthost.Thin(dicthost.Part{Prefix: "epoch/"}))}
 	members, servers := []genleader.Member{{Name: "server", Incarnation: 1}, {Name: "worker", Incarnation: 1}}, []string{"server"}
 	var groups [2]*genleader.Group
 	linked := make(chan struct{})

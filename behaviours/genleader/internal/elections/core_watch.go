@@ -16,7 +16,7 @@ import (
 type Watch struct {
 	leader, term uint64
 	at           time.Time
-	timeout      time.Duration // zero from a leader of an older version
+	timeout      time.Duration
 	roundTrip    time.Duration
 	unanswered   time.Duration
 	giveUpAt     time.Time // while no majority answers the leader

@@ -42,7 +42,7 @@ type Clock struct {
 
 type sample struct{ wall, heardAt time.Time }
 
-// A Reading is what a frame says of its sender's clocks, in Unix nanoseconds. Release 0.7 leaves both fields zero.
+// A Reading is what a frame says of its sender's clocks, in Unix nanoseconds. Both fields are zero if the frame says nothing.
 type Reading struct {
 	Wall  int64
 	Group int64 // zero: the sender does not know the group's time

@@ -75,8 +75,8 @@ func (t *Timings) Effective() room.Timing {
 	return timing
 }
 
-// longestWait covers every lease that may run now; zero: not known. Leaders of older versions log no timing, and are
-// assumed to have used the wanted one.
+// longestWait covers every lease that may run now; zero: not known. If the stored log has no timing, its
+// leaders are assumed to have used the wanted one.
 func (t *Timings) longestWait() time.Duration {
 	wait := time.Duration(t.logged.GetWait())
 	if t.known {
@@ -85,16 +85,9 @@ func (t *Timings) longestWait() time.Duration {
 	return wait
 }
 
-// LeaseOf returns the length of a grant. A leader of an older version names none: then it is the shortest known here, or zero.
+// LeaseOf returns the length of a grant on this member's simulated clock.
 func (t *Timings) LeaseOf(b *wire.Heartbeat) time.Duration {
-	switch {
-	case b.GetLease() > 0:
-		return t.skewed(time.Duration(b.GetLease()))
-	case t.known:
-		return t.skewed(min(t.wanted.Lease, t.current().Lease))
-	default:
-		return t.skewed(time.Duration(t.logged.GetLease()))
-	}
+	return t.skewed(time.Duration(b.GetLease()))
 }
 
 // Local returns the effective timing on this member's simulated clock.

@@ -61,7 +61,7 @@ func (l Ledger) With(note *wire.Note) Ledger {
 	}
 	for i, who := range note.GetMet() {
 		if p := (Process{who.GetName(), who.GetIncarnation()}); !slices.Contains(l.Processes, p) {
-			session := uint64(1) // log entries of release 0.6 have no sessions
+			session := uint64(1) // a stored entry may have no sessions
 			if i < len(note.GetSessions()) {
 				session = note.GetSessions()[i]
 			}

@@ -161,15 +161,6 @@ func (c *Calls) Taken(seq uint64, waits bool) {
 	}
 }
 
-// AnyTaken is Taken for all calls that were sent in a term.
-func (c *Calls) AnyTaken(term uint64) {
-	for seq, call := range c.pending {
-		if call.sentTerm == term {
-			c.Taken(seq, false)
-		}
-	}
-}
-
 // Done ends a call, and reports whether its caller still waited.
 func (c *Calls) Done(seq uint64) bool {
 	call, waits := c.pending[seq]

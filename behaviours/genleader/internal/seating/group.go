@@ -31,14 +31,6 @@ func (g Group) proven() []Member {
 	return slices.DeleteFunc(g.spares(), func(m Member) bool { return m.WellFor < g.Probation })
 }
 
-// size is Size, unless a member would never be ready without a vote: a rollback to its release could not go on then.
-func (g Group) size(members int) int {
-	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.WantsVote && m.Candidate && !m.Away }) {
-		return min(members, g.MaxVoters)
-	}
-	return Size(members, g.MaxVoters)
-}
-
 func (g Group) isEven(voters int) bool { return Size(voters, g.MaxVoters) < voters }
 
 // awaitsRelease reports whether a voter stops for good, and has waited long enough: for a learner to end its probation, and to see

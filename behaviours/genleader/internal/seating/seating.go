@@ -28,7 +28,6 @@ type Member struct {
 	Candidate    bool // it may get a vote
 	Removed      bool // the user has taken it out of the group
 	Durable      bool // it has a storage
-	WantsVote    bool // its release counts as ready only with a vote, while fewer than MaxVoters have one
 
 	CaughtUp bool          // it is healthy, and has what the leader had a moment ago
 	WellFor  time.Duration // for how long it has been healthy without a break
@@ -158,7 +157,7 @@ func grow(g Group) (change Change) {
 		heirs = g.spares()
 	}
 	nextOdd := len(voters) + 1 + len(voters)%2
-	size := min(g.size(len(g.where(keepsVote))+len(heirs)), nextOdd)
+	size := min(Size(len(g.where(keepsVote))+len(heirs), g.MaxVoters), nextOdd)
 	for len(voters) < size {
 		next := leastRepresented(heirs, voters)
 		change.Promote = append(change.Promote, next.ID)
@@ -173,7 +172,7 @@ func trim(g Group) Change {
 	voters := g.voters()
 	stops := func(m Member) bool { return m.Leaving && !m.Away }
 	unsettled := slices.ContainsFunc(g.Members, stops) || len(g.where(keepsVote)) < len(voters)
-	if unsettled || g.size(len(voters)) == len(voters) {
+	if unsettled || Size(len(voters), g.MaxVoters) == len(voters) {
 		return Change{}
 	}
 	var worst Member

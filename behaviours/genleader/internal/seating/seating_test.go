@@ -8,7 +8,7 @@ import (
 )
 
 // groupOf reads one word for each member: V votes or l learns, and then any of * leads, n newcomer, a away, g gone, s stops, S has just
-// begun to stop, x no candidate, r removed, m in memory, b behind, o of an older release, and a digit for its zone.
+// begun to stop, x no candidate, r removed, m in memory, b behind, and a digit for its zone.
 func groupOf(text string) Group {
 	g := Group{MaxVoters: 5, Probation: 5 * time.Second, Together: time.Second}
 	for _, word := range strings.Fields(text) {
@@ -18,7 +18,7 @@ func groupOf(text string) Group {
 		}
 		has := func(letters string) bool { return strings.ContainsAny(word, letters) }
 		m := Member{
-			ID: uint64(len(g.Members) + 1), Votes: has("V"), Leads: has("*"), Candidate: !has("xgr"), Durable: !has("m"), WantsVote: has("o"),
+			ID: uint64(len(g.Members) + 1), Votes: has("V"), Leads: has("*"), Candidate: !has("xgr"), Durable: !has("m"),
 			CaughtUp: !has("agb"), Away: has("ag"), Gone: has("g"), Removed: has("r"), Leaving: has("sS"),
 		}
 		if !has("n") {
@@ -61,7 +61,6 @@ func TestWhoVotesAtRest(t *testing.T) {
 		"young V* ln ln ln ln":     "VVV--",
 		"V* l l l":                 "VVV-",
 		"V* l l l l l":             "VVVVV-",
-		"V* V V lo":                "VVVV",
 		"V* V":                     "V-",
 		"V* V ls":                  "VV-", // the vote that was given up can still be taken back
 		"V* V V Va":                "VVV-",

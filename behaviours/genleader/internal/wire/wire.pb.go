@@ -741,7 +741,7 @@ type Hello struct {
 	Durable       bool                   `protobuf:"varint,6,opt,name=durable,proto3" json:"durable,omitempty"`                   // it keeps its state through restarts
 	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"` // of the last entry of its log
 	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
-	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"` // it knows that an open group keeps its voters odd, and counts as ready without a vote
+	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"` // always set: a leader of 0.8 gives a vote to a member without it
 	Thin          bool                   `protobuf:"varint,10,opt,name=thin,proto3" json:"thin,omitempty"`                        // it is outside Raft
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1279,7 +1279,7 @@ type Heartbeat struct {
 	HibernateAt uint64                 `protobuf:"varint,20,opt,name=hibernate_at,json=hibernateAt,proto3" json:"hibernate_at,omitempty"`
 	Released    uint64                 `protobuf:"varint,21,opt,name=released,proto3" json:"released,omitempty"` // the receiver's giving_up of that number is done: it has no vote, and the others have everything
 	Withheld    string                 `protobuf:"bytes,22,opt,name=withheld,proto3" json:"withheld,omitempty"`  // why it is not yet
-	// Older versions leave these out. Durations are in nanoseconds.
+	// Durations are in nanoseconds.
 	Lease         int64      `protobuf:"varint,30,opt,name=lease,proto3" json:"lease,omitempty"`                            // how long the granted lease lasts
 	RenewsAt      uint64     `protobuf:"varint,31,opt,name=renews_at,json=renewsAt,proto3" json:"renews_at,omitempty"`      // a lease that still runs is extended once the receiver has applied this much
 	Timeout       int64      `protobuf:"varint,32,opt,name=timeout,proto3" json:"timeout,omitempty"`                        // the receiver gives up on a leader that is silent or unanswered for this long
@@ -1740,7 +1740,7 @@ type Ack struct {
 	Hibernates    uint64                 `protobuf:"varint,20,opt,name=hibernates,proto3" json:"hibernates,omitempty"`
 	GivingUp      uint64                 `protobuf:"varint,21,opt,name=giving_up,json=givingUp,proto3" json:"giving_up,omitempty"` // the sender gives up its vote; a number that rises with each time it begins to. Zero: it does not
 	Stalled       bool                   `protobuf:"varint,30,opt,name=stalled,proto3" json:"stalled,omitempty"`                   // the sender's disk is stalled. With term zero, the packet says nothing else
-	Links         uint32                 `protobuf:"varint,31,opt,name=links,proto3" json:"links,omitempty"`                       // how many peers the sender has links to. Zero: the group has no thin members, or the sender is of an older version
+	Links         uint32                 `protobuf:"varint,31,opt,name=links,proto3" json:"links,omitempty"`                       // how many peers the sender has links to. Zero: the group has no thin members
 	Lapsed        bool                   `protobuf:"varint,32,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                     // the sender's process has had a lease, which has ended
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3022,7 +3022,7 @@ type Sync struct {
 	To            *Identity              `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
 	Sync          []byte                 `protobuf:"bytes,4,opt,name=sync,proto3" json:"sync,omitempty"`
 	Timing        *Timing                `protobuf:"bytes,30,opt,name=timing,proto3" json:"timing,omitempty"`                         // only in the opening of a term
-	LogsTaken     bool                   `protobuf:"varint,31,opt,name=logs_taken,json=logsTaken,proto3" json:"logs_taken,omitempty"` // the leader writes Taken; one of release 0.6 does not
+	LogsTaken     bool                   `protobuf:"varint,31,opt,name=logs_taken,json=logsTaken,proto3" json:"logs_taken,omitempty"` // always set: a member of 0.8 takes a leader without it for one that does not write Taken
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

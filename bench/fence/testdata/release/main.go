@@ -1,4 +1,4 @@
-// Release is a member with two kinds of entities and a replicated state. It compiles against every release from 57a5b9ba on.
+// Release is a member with two kinds of entities and a replicated state. To record 57a5b9ba, take the copy of it that bbfa6c4a has.
 package main
 
 import (
@@ -48,19 +48,17 @@ func kind(group string) *entity.Kind {
 	return k
 }
 
+var starts = replicated.Of("starts", func(starts *int, more int) (int, error) {
+	*starts += more
+	return *starts, nil
+})
+
 // countStart prints how often the program has started, by its replicated state.
 func countStart(ctx context.Context, n *node.Node) error {
-	state, err := replicated.Open(n.Group, "starts", func(starts *int, more int) (int, error) {
-		*starts += more
-		return *starts, nil
-	})
-	if err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	starts, err := state.Call(ctx, 1)
-	fmt.Println("start", starts)
+	count, err := starts.Call(ctx, n.System(), 1)
+	fmt.Println("start", count)
 	return err
 }
 
@@ -73,5 +71,5 @@ func main() {
 		}
 		moved.Config.Store, moved.Config.Movable = pgstore.New(db), true
 	}
-	program.Program{Entities: []*entity.Kind{moved, kind("stayed")}, Run: countStart}.Main()
+	program.Program{Entities: []*entity.Kind{moved, kind("stayed")}, Leaders: program.Leaders{starts}, Run: countStart}.Main()
 }

@@ -233,32 +233,29 @@ func openedTypedRelease(c *code) release {
 	return openedLedger[int](c)
 }
 
-// openedLedger uses replicated.Open.
+// openedLedger opens a replicated state by Node.Group, without declaring it.
 func openedLedger[Count int | int8](c *code) release {
-	var opened atomic.Pointer[replicated.State[map[string]Count, string, bool]]
-	apply := func(ledger *map[string]Count, id string) (bool, error) {
-		if *ledger == nil {
-			*ledger = map[string]Count{}
-		}
+	var isOpen atomic.Bool
+	ledger := replicated.Of(group, func(ledger *map[string]Count, id string) (bool, error) {
 		(*ledger)[id]++
 		return true, c.onLeaderWrite(id)
-	}
+	})
 	return release{
 		program: program.Program{Leaders: otherLeaders},
 		run: func(p platform.Process) {
-			state, _ := replicated.Open(nodeGroup(p), group, apply) // after an error, all calls fail
-			opened.Store(state)
+			_, err := nodeGroup(p)(group, genleader.Config{Behaviour: ledger.New()}) // after an error, all calls fail
+			isOpen.Store(err == nil)
 		},
-		write: func(ctx context.Context, _ platform.Process, id string) error {
-			if opened.Load() == nil {
+		write: func(ctx context.Context, p platform.Process, id string) error {
+			if !isOpen.Load() {
 				return errNotOpen
 			}
-			_, err := opened.Load().Call(ctx, id)
+			_, err := ledger.Call(ctx, p.System, id)
 			return err
 		},
-		read: func(ctx context.Context, _ platform.Process) (map[string]int, error) {
+		read: func(ctx context.Context, p platform.Process) (map[string]int, error) {
 			counts := map[string]int{}
-			return counts, opened.Load().Read(ctx, copyTo[Count](counts))
+			return counts, ledger.Read(ctx, p.System, copyTo[Count](counts))
 		},
 	}
 }

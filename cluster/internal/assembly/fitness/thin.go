@@ -38,7 +38,7 @@ func thinVoterAlarms(s *store.Specification, voters []genleader.Member, name str
 	}.Declared()}
 }
 
-// ReadAlarms takes the result of gdict.Dict.WaitingRead.
+// ReadAlarms takes the result of dicthost.WaitingRead.
 func ReadAlarms(self, key string, since time.Time) []admin.Alarm {
 	if since.IsZero() {
 		return nil

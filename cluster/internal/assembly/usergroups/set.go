@@ -21,6 +21,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // Reserved begins the names of groups that are not for users.
@@ -122,7 +123,7 @@ func (s *Set) Close() {
 
 // Open opens this member's part of a group. It calls attach before the group starts.
 func (s *Set) Open(name string, cfg genleader.Config, attach func(*genleader.Group)) (*genleader.Group, error) {
-	_, isDict := gdict.DictOf(cfg.Behaviour)
+	_, isDict := dicthost.DictOf(cfg.Behaviour)
 	switch latest := s.part(name).group; {
 	case s.cfg.Stopping():
 		return nil, ErrStopping

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // thinKeys are the prefixes that every thin member follows: all of keys.go but the orders, the reports and the RosterKeys.
@@ -14,10 +15,10 @@ var thinKeys = []string{admissionKeys, founderKeys, wishKeys, wishCounter, speci
 func RosterKeys() []string { return []string{memberKeys, leavingKeys, membershipKey, historyKeys} }
 
 // ThinParts returns the records that the thin member of a name follows from its start. Of the orders, those are the ones that name it.
-func ThinParts(member string) []gdict.Part {
-	parts := []gdict.Part{{Prefix: orderKeys, Containing: `"` + member + "/"}, {Prefix: memberKeys + member + "/"}, {Prefix: leavingKeys + member + "/"}}
+func ThinParts(member string) []dicthost.Part {
+	parts := []dicthost.Part{{Prefix: orderKeys, Containing: `"` + member + "/"}, {Prefix: memberKeys + member + "/"}, {Prefix: leavingKeys + member + "/"}}
 	for _, prefix := range thinKeys {
-		parts = append(parts, gdict.Part{Prefix: prefix})
+		parts = append(parts, dicthost.Part{Prefix: prefix})
 	}
 	return parts
 }

@@ -268,7 +268,7 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		g.post(endpoint{name, fx.Addr}, 0, kindHello, helloBody{
 			Cluster: r.cfg.Cluster, To: name, Addr: r.Addr(), Session: fx.Session,
 			SeenIncarnation: fx.SeenIncarnation, SeenSession: fx.SeenSession, Up: fx.Up,
-			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: !r.cfg.noControl, Frames: !r.cfg.noFrames, Rests: r.demand != nil,
+			Challenge: fx.Challenge, Seal: r.cfg.Seal, Control: true, Frames: true, Rests: r.demand != nil,
 		}.encode())
 	case SendPing:
 		g.postOnBoth(endpoint{name, fx.Addr}, fx.Incarnation, kindPing, encodeNonce(fx.Nonce))
@@ -290,10 +290,8 @@ func (g *shell) perform(name string, l *line, fx effect) {
 		if !r.out.keep(to) { // it ended while the link was not up
 			r.tell(outLost{to})
 		}
-		if l.Control && !r.cfg.noControl {
-			r.out.allowControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
-		}
-		g.admit(name, &admission{endpoint: to, incarnation: fx.Incarnation, frames: l.Frames && !r.cfg.noFrames})
+		r.out.allowControl(to, r.envelope(kindControl, fx.Incarnation, encodeNonce(l.Session)))
+		g.admit(name, &admission{endpoint: to, incarnation: fx.Incarnation})
 	case Bar:
 		g.admit(name, nil)
 	case Forget:

@@ -9,7 +9,6 @@ import (
 type admission struct {
 	endpoint
 	incarnation uint64
-	frames      bool // the incarnation reads runs of frames, and lean frames
 
 	// The connections that were used last, so that senders need not take the lock of all writers.
 	main, control atomic.Pointer[writer]

@@ -1,7 +1,6 @@
 package remoting
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -42,10 +41,6 @@ func (c carrier) CarryLean(address string, head, body []byte) error {
 
 // carry uses an existing link. A member has one address at a time: that of its admitted link.
 func (r *Remoting) carry(address string, frame []byte) error {
-	to := r.admitted.Load().byAddress[address]
-	if to != nil && !to.frames {
-		return r.Send(to.name, kindProcess, frame)
-	}
 	return r.carryLean(address, nil, frame)
 }
 
@@ -54,8 +49,6 @@ func (r *Remoting) carryLean(address string, head, body []byte) error {
 	switch size := len(head) + len(body); {
 	case to == nil:
 		return fmt.Errorf("%w to %s", ErrNoLink, address)
-	case !to.frames:
-		return errors.ErrUnsupported
 	case r.stopped.Load():
 		return ErrStopped
 	case size > MaxBody:
@@ -104,10 +97,6 @@ type inlet struct {
 
 // carried hands over the frames of an envelope. The inlet is locked.
 func (g *shell) carried(from *inlet, env *process.Envelope) {
-	if env.GetKind() == kindProcess {
-		g.call(kindProcess, func() { g.r.port.Arrived(from.addr, env.GetBody()) })
-		return
-	}
 	for rest := env.GetBody(); len(rest) > 0; {
 		frame, n := protowire.ConsumeBytes(rest)
 		if n < 0 {

@@ -113,19 +113,6 @@ func TestControlMessagesOvertakeWhatWaitsForTheShell(t *testing.T) {
 	}
 }
 
-func TestAPeerWithoutControlConnectionsGetsEverythingInOrder(t *testing.T) {
-	a, b := startNode(t, Config{Name: "a"}), startNode(t, Config{Name: "b", noControl: true})
-	acquaint(a, b)
-	a.await(t, "up b")
-	say(t, a, "b", "1")
-	sayControl(t, a, "b", "2")
-	say(t, a, "b", "3")
-	b.await(t, "a: 3")
-	if got := b.notes(); !slices.Equal(got, []string{"up a", "a: 1", "a: 2", "a: 3"}) || a.out.controlWriter(endpoint{"b", b.Addr()}) != nil {
-		t.Errorf("handled %q, or there is a control connection", got)
-	}
-}
-
 func TestAControlConnectionOfAnotherSessionIsClosed(t *testing.T) {
 	a, b := pair(t)
 	w := awaitControl(t, a, b)

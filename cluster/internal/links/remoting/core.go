@@ -59,8 +59,6 @@ type linkState struct {
 	Early       int      // dials of this check that did not wait for their pause
 	Retired     []uint64 // incarnations that a newer one has replaced
 	Seal        string   // of the secret that shows the end of that incarnation; empty: nothing does
-	Control     bool     // that incarnation accepts a control connection
-	Frames      bool     // that incarnation reads runs of frames
 	Doubted     bool     // that incarnation was told silent; its end is told if its port refuses later
 
 	closing bool // both ends have agreed to end this link, so its loss needs no check
@@ -306,7 +304,7 @@ func (l linkState) hello(ev Hello) (linkState, []effect) {
 		l.Seal = ev.Seal
 	}
 	l.Incarnation, l.Theirs, l.Addr, l.In = ev.Incarnation, ev.Session, ev.Addr, ev.In
-	l.Doubted, l.Control, l.Frames = false, ev.control, ev.frames
+	l.Doubted = false
 	if ev.SeenIncarnation == l.Self && ev.SeenSession == l.Session {
 		return l.rise(ev, fx)
 	}

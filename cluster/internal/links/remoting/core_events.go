@@ -61,8 +61,6 @@ type (
 		In                           uint64
 		Challenge                    uint64 // to be repeated by a refusal
 		Seal                         string // of the secret that shows its end
-		control                      bool   // the peer accepts a control connection
-		frames                       bool   // the peer reads runs of frames
 	}
 	// Ended says that nothing of the peer runs any more. It is true if the secret is that of the peer's seal.
 	Ended struct {

@@ -86,7 +86,7 @@ func parseEvent(t *testing.T, d *datadriven.TestData, l linkState) event {
 		return Expired{num("gen", l.Gen)}
 	case "hello":
 		return Hello{
-			num("from", 2), num("session", 1), num("seen", 0), num("seen-session", 0), d.HasArg("up"), addr, num("in", 1), num("challenge", 0), seal, false, false,
+			num("from", 2), num("session", 1), num("seen", 0), num("seen-session", 0), d.HasArg("up"), addr, num("in", 1), num("challenge", 0), seal,
 		}
 	case "ping":
 		return Ping{num("from", 2), num("nonce", 7), addr, num("in", 1)}
@@ -141,7 +141,7 @@ func (w *world) step(t interface{ Fatalf(string, ...any) }, i int, ev event) {
 			w.timers[i] = &Expired{e.Gen}
 		case SendHello:
 			w.inbox[peer] = append(w.inbox[peer], Hello{
-				self, e.Session, e.SeenIncarnation, e.SeenSession, e.Up, addrOf(i), 1, e.Challenge, "", false, false,
+				self, e.Session, e.SeenIncarnation, e.SeenSession, e.Up, addrOf(i), 1, e.Challenge, "",
 			})
 		case SendPing:
 			w.inbox[peer] = append(w.inbox[peer], Ping{self, e.Nonce, addrOf(i), 1})

@@ -52,7 +52,7 @@ func (g *shell) userKind(in *inbound, name string, env *process.Envelope) *inlet
 		g.r.stats.stale.Add(1)
 		return nil
 	}
-	if env.GetKind() == kindProcess || env.GetKind() == kindFrames {
+	if env.GetKind() == kindFrames {
 		return g.up[name]
 	}
 	h, ok := g.r.handlers[env.GetKind()]
@@ -154,7 +154,7 @@ func (g *shell) hello(in *inbound, name string, inc uint64, body []byte) {
 	}
 	g.step(name, Hello{
 		Incarnation: inc, Session: h.Session, SeenIncarnation: h.SeenIncarnation, SeenSession: h.SeenSession,
-		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal, control: h.Control, frames: h.Frames,
+		Up: h.Up, Addr: h.Addr, In: in.id, Challenge: h.Challenge, Seal: h.Seal,
 	})
 }
 

@@ -93,34 +93,27 @@ func TestFramesAreBoundedAsEnvelopesAre(t *testing.T) {
 	}
 }
 
-// Messages, calls and envelopes of other kinds keep one order, with a peer that reads runs of frames and with one that does not.
+// Messages, calls and envelopes of other kinds keep one order.
 func TestAllThatIsSentToAPeerKeepsItsOrder(t *testing.T) {
-	for _, older := range []bool{false, true} {
-		t.Run(fmt.Sprint("older=", older), func(t *testing.T) {
-			a, b := startNode(t, Config{Name: "a"}), startNode(t, Config{Name: "b", noFrames: older})
-			acquaint(a, b)
-			a.await(t, "up b")
-			b.await(t, "up a")
-			if offered := a.admitted.Load().byName["b"].frames; offered == older {
-				t.Fatalf("runs of frames: %t", offered)
-			}
-			pid, _ := b.system.ProcessRegistry.Add(&noter{node: b}, "noter")
-			pid = actor.NewPID(pid.GetAddress(), pid.GetId())
-			want := []string{"up a"}
-			for i := range 50 {
-				a.system.Root.Send(pid, wrapperspb.String(fmt.Sprint("message ", i)))
-				say(t, a, "b", fmt.Sprint(i))
-				a.system.Root.Send(pid, wrapperspb.String("again"))
-				call := wrapperspb.String(fmt.Sprint("call ", i))
-				if got, err := process.Call[*wrapperspb.StringValue](within(t), a.system, pid, call); got.GetValue() != call.GetValue() {
-					t.Fatalf("got %v, %v", got, err)
-				}
-				want = append(want, fmt.Sprint("message ", i), fmt.Sprint("a: ", i), "again", call.GetValue())
-			}
-			if got := b.notes(); !slices.Equal(got, want) {
-				t.Errorf("handled %q", got)
-			}
-		})
+	a, b := startNode(t, Config{Name: "a"}), startNode(t, Config{Name: "b"})
+	acquaint(a, b)
+	a.await(t, "up b")
+	b.await(t, "up a")
+	pid, _ := b.system.ProcessRegistry.Add(&noter{node: b}, "noter")
+	pid = actor.NewPID(pid.GetAddress(), pid.GetId())
+	want := []string{"up a"}
+	for i := range 50 {
+		a.system.Root.Send(pid, wrapperspb.String(fmt.Sprint("message ", i)))
+		say(t, a, "b", fmt.Sprint(i))
+		a.system.Root.Send(pid, wrapperspb.String("again"))
+		call := wrapperspb.String(fmt.Sprint("call ", i))
+		if got, err := process.Call[*wrapperspb.StringValue](within(t), a.system, pid, call); got.GetValue() != call.GetValue() {
+			t.Fatalf("got %v, %v", got, err)
+		}
+		want = append(want, fmt.Sprint("message ", i), fmt.Sprint("a: ", i), "again", call.GetValue())
+	}
+	if got := b.notes(); !slices.Equal(got, want) {
+		t.Errorf("handled %q", got)
 	}
 }
 

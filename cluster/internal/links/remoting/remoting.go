@@ -89,10 +89,8 @@ type Config struct {
 	OnDemand demand.Directory
 	Logger   *slog.Logger // nil: the actor system's
 
-	poll      time.Duration // between looks at the files of TLS
-	idle      time.Duration // for tests: after which a link on demand ends
-	noControl bool          // for tests: behave as a version without control connections
-	noFrames  bool          // for tests: behave as a version without runs of frames
+	poll time.Duration // between looks at the files of TLS
+	idle time.Duration // for tests: after which a link on demand ends
 }
 
 // A LinkEvent is LinkUp, LinkDown, Replaced or Namesake.

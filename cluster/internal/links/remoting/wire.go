@@ -15,7 +15,7 @@ const (
 	kindPing        = "link.ping"
 	kindPong        = "link.pong"
 	kindControl     = "link.control" // opens a control connection; body: the sender's session
-	kindFrames      = "link.frames"  // of a session, like kindProcess; body: see run
+	kindFrames      = "link.frames"  // calls, monitors and messages between actors, of a session; body: see run
 	kindRest        = "link.rest"    // body: a demand.Word
 	kindBye         = "link.bye"
 	kindRefused     = "link.refused"
@@ -23,7 +23,7 @@ const (
 	kindUnsupported = "unsupported" // body: the kind that was not understood
 )
 
-// kindProcess carries calls, monitors and messages between actors. It is nobody's to register.
+// kindProcess names package process in the log of a handler's panic. It is nobody's to register.
 const kindProcess = "process"
 
 const (
@@ -36,7 +36,7 @@ func reserved(kind string) bool { return strings.HasPrefix(kind, "link.") || kin
 // helloBody is JSON on the wire: a later version may add fields, and an older reader ignores them.
 type helloBody struct {
 	Cluster         string `json:"cluster"`
-	To              string `json:"to,omitempty"` // the name of the addressee; empty from an older release
+	To              string `json:"to,omitempty"` // the name of the addressee, if the sender names it
 	Addr            string `json:"addr"`
 	Session         uint64 `json:"session"`
 	SeenIncarnation uint64 `json:"seen_incarnation"`
@@ -44,8 +44,8 @@ type helloBody struct {
 	Up              bool   `json:"up"`
 	Challenge       uint64 `json:"challenge,omitempty"`
 	Seal            string `json:"seal,omitempty"`
-	Control         bool   `json:"control,omitempty"` // the sender accepts a control connection
-	Frames          bool   `json:"frames,omitempty"`  // the sender reads kindFrames, and the lean frames of package process
+	Control         bool   `json:"control,omitempty"` // always set: a member of 0.8 opens no control connection without it
+	Frames          bool   `json:"frames,omitempty"`  // always set: a member of 0.8 sends no kindFrames without it
 	Rests           bool   `json:"rests,omitempty"`   // the sender reads kindRest
 }
 

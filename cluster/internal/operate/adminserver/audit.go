@@ -20,7 +20,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // An Audit records who has changed the cluster. Its methods are called concurrently.
@@ -261,7 +261,7 @@ func about(msg any) string {
 	case *adminv1.ErasePrefixRequest:
 		return "all of " + string(m.GetPrefix())
 	case *adminv1.WriteRequest:
-		request, err := gdict.ParseRequest(m.GetRequest())
+		request, err := dicthost.ParseRequest(m.GetRequest())
 		if err != nil {
 			return err.Error()
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/backup"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 const (
@@ -175,7 +176,7 @@ func (d *dictAPI) Write(ctx context.Context, r *adminv1.WriteRequest) (*adminv1.
 	if err != nil {
 		return nil, err
 	}
-	request, err := gdict.ParseRequest(r.GetRequest())
+	request, err := dicthost.ParseRequest(r.GetRequest())
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
@@ -185,7 +186,7 @@ func (d *dictAPI) Write(ctx context.Context, r *adminv1.WriteRequest) (*adminv1.
 	if request.Renews() {
 		keptElsewhere(ctx) // there is a record of its beginning
 	}
-	reply, err := b.Relay(ctx, request)
+	reply, err := dicthost.Relay(ctx, b.Dict, request)
 	return &adminv1.WriteResponse{Reply: reply}, err
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/backup"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // ClusterDict is the name of the cluster's own dictionary and group.
@@ -94,4 +95,4 @@ func (d Dict) Entries() iter.Seq2[gdict.Entry, error] {
 }
 
 // keeps leaves out keys that end with a lease, a process or an actor: none of these outlives a restore.
-func (d Dict) keeps(e gdict.Entry) bool { return !d.View.IsOwned(e.Key) }
+func (d Dict) keeps(e gdict.Entry) bool { return !dicthost.IsOwned(d.View, e.Key) }

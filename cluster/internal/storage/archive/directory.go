@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/storage/disk"
-	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // GroupDirs lists the names of the folders in a data directory that hold a group, damaged or not.
@@ -59,7 +59,7 @@ func (a *Archive) addGroup(dir string) error {
 	if err != nil {
 		return err
 	}
-	view, err := gdict.Recover(stored)
+	view, err := dicthost.Recover(stored)
 	if err != nil && len(a.Dicts) > 0 { // its checksums are right, so it holds something else than a dictionary
 		return a.addBehaviour(owner.Group, stored)
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/storage/disk"
 	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 // A Job is one restore. Most fields are those of node.RestoreConfig.
@@ -90,7 +91,7 @@ func (j Job) Run(ctx context.Context) (r Result, err error) {
 				expect = max(1, min(expect, d.Voters)) // not every member has to open it
 			}
 			cfg := genleader.Config{Self: genleader.Member{Name: j.Member}, Witness: s.Members[j.Member].Witness, Expect: expect}
-			if err := j.seed(stage, d.Name, cfg, r.Began, gdict.ImageOf(entries, rev)); err != nil {
+			if err := j.seed(stage, d.Name, cfg, r.Began, dicthost.ImageOf(entries, rev)); err != nil {
 				return err
 			}
 		}
