@@ -59,7 +59,7 @@ func TestEveryExampleIsInTheIndex(t *testing.T) {
 	}
 	index := readFile(t, "../examples/README.md")
 	for _, e := range entries {
-		if e.IsDir() && !strings.Contains(index, "]("+e.Name()+")") {
+		if e.IsDir() && e.Name() != "internal" && !strings.Contains(index, "]("+e.Name()+")") {
 			t.Errorf("examples/README.md has no link to %s", e.Name())
 		}
 	}

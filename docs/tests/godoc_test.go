@@ -50,3 +50,20 @@ func packageComment(t *testing.T, p goPackage) string {
 	}
 	return ""
 }
+
+// TestTheManualImportsOnlyPublicPackages: the compiler refuses internal packages to users, but not those in plumbing. The linter checks the examples.
+func TestTheManualImportsOnlyPublicPackages(t *testing.T) {
+	hidden, pages := regexp.MustCompile(module+`/\S*\b(plumbing|internal)/\w+`), 0
+	forEachSource(t, func(path, text string) {
+		if filepath.Ext(path) != ".md" || strings.Contains(path, "internals/") {
+			return
+		}
+		pages++
+		if found := hidden.FindString(text); found != "" {
+			t.Errorf("%s imports %s, which is not for users", path, found)
+		}
+	})
+	if pages < 30 {
+		t.Errorf("only %d pages were read", pages)
+	}
+}
