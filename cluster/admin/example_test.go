@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/program"
 )
@@ -24,7 +25,7 @@ func Example() {
 	demo := program.Program{Cluster: "demo", Groups: []program.Group{till}}
 	n := startAlone(ctx, demo) // a main function calls demo.Main() instead, and gets n in Program.Run
 
-	if _, err := n.Control().AwaitActive(ctx, "till"); err != nil { // a new cluster needs a moment to start its units
+	if err := n.Control().AwaitActive(ctx, model.Unit{Group: "till"}); err != nil { // a new cluster needs a moment to start its units
 		log.Fatal(err)
 	}
 

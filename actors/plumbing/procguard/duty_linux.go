@@ -1,11 +1,10 @@
 package procguard
 
 import (
-	"os"
-
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 
 	"golang.org/x/sys/unix"
 )

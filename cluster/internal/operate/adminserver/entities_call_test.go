@@ -209,7 +209,7 @@ func TestACallerMayCallAndNothingElse(t *testing.T) {
 		t.Errorf("the audit has %q", results)
 	}
 	if who := granted("", both(admin.Viewer, admin.Caller)); !who.may(admin.Caller) || !who.may(admin.Viewer) || who.may(admin.Operator) {
-		t.Errorf("a viewer who may also call: %+v", both)
+		t.Errorf("a viewer who may also call: %+v", who)
 	}
 }
 

@@ -89,7 +89,7 @@ func countUnits(o *admin.Overview, what admin.Selection) {
 		}
 	}
 	for _, phase := range slices.Sorted(maps.Keys(phases)) {
-		o.Phases = append(o.Phases, admin.Count{phase, phases[phase]})
+		o.Phases = append(o.Phases, admin.Count{Phase: phase, Units: phases[phase]})
 	}
 }
 
