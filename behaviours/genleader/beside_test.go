@@ -96,7 +96,7 @@ func TestNoLeaseBeginsBesideACallback(t *testing.T) {
 	w.run(20 * time.Millisecond)
 	w.loses = nil
 	stamp := int64(w.now.Sub(h.core.began))
-	grant := &wire.Heartbeat{Term: h.core.term, Granted: true, Stamp: stamp, Reached: h.core.before.applied}
+	grant := &wire.Heartbeat{Term: h.core.term, Granted: true, Lease: int64(w.timing.Lease), Stamp: stamp, Reached: h.core.before.applied}
 	h.take(received{from: w.hosts["a1"].self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: grant}}}})
 	if w.run(900 * time.Millisecond); h.callback == nil || w.now.Add(-900*time.Millisecond).Before(h.until) {
 		t.Fatalf("in a callback: %v; the lease ends in %v", h.callback != nil, h.until.Sub(w.now))
@@ -114,7 +114,7 @@ func TestEntriesOfAnUnfinishedStepDoNotCountForARenewal(t *testing.T) {
 	w.run(20 * time.Millisecond)
 	w.cut("a1", "c1")
 	granted, entry := w.now.Add(w.timing.Lease), h.core.state.applied
-	grant := &wire.Heartbeat{Term: h.core.term, Granted: true, Stamp: int64(w.now.Sub(h.core.began)), Reached: entry, RenewsAt: entry}
+	grant := &wire.Heartbeat{Term: h.core.term, Granted: true, Lease: int64(w.timing.Lease), Stamp: int64(w.now.Sub(h.core.began)), Reached: entry, RenewsAt: entry}
 	h.take(received{from: w.hosts["a1"].self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: grant}}}})
 	w.run(50 * time.Millisecond)
 	if !h.until.Before(granted) {

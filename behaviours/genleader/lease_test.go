@@ -23,7 +23,7 @@ func TestLeaseBeginsWhenTheLogHasCaughtUp(t *testing.T) {
 	h, leader := w.hosts["b1"], w.hosts["a1"]
 	before := h.until
 	ahead := &wire.Heartbeat{
-		Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true,
+		Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true, Lease: int64(w.timing.Lease),
 		Stamp: int64(w.now.Sub(h.core.began)), Reached: h.core.state.applied + 1,
 	}
 	h.take(received{from: leader.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: ahead}}}})
@@ -42,7 +42,7 @@ func TestGrantsOfAnEarlierLeaderDoNotHoldUpLaterOnes(t *testing.T) {
 	w := begun(t, 1, "a1", "b1", "c1")
 	h, leader := w.hosts["c1"], w.hosts["a1"]
 	ahead := &wire.Heartbeat{
-		Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true,
+		Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true, Lease: int64(w.timing.Lease),
 		Stamp: int64(w.now.Sub(h.core.began)), Reached: h.core.state.applied + 100,
 	}
 	h.take(received{from: leader.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: ahead}}}})
@@ -62,7 +62,7 @@ func TestStampsOfAnotherClockGrantNothing(t *testing.T) {
 	w.run(time.Second)
 	h, leader := w.hosts["b1"], w.hosts["a1"]
 	before := h.until
-	forged := &wire.Heartbeat{Term: h.core.term, Granted: true, Stamp: int64(time.Hour)}
+	forged := &wire.Heartbeat{Term: h.core.term, Granted: true, Lease: int64(w.timing.Lease), Stamp: int64(time.Hour)}
 	h.take(received{from: leader.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: forged}}}})
 	if h.until != before {
 		t.Fatalf("the lease moved from %v to %v", before, h.until)
@@ -81,7 +81,7 @@ func TestALateGrantDoesNotHideTheEnd(t *testing.T) {
 	ended := h.until
 	h.told = nil
 	w.now = ended
-	late := &wire.Heartbeat{Term: h.core.term, Granted: true, Stamp: int64(w.now.Sub(h.core.began) - time.Millisecond)}
+	late := &wire.Heartbeat{Term: h.core.term, Granted: true, Lease: int64(w.timing.Lease), Stamp: int64(w.now.Sub(h.core.began) - time.Millisecond)}
 	h.take(received{from: leader.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: late}}}})
 	if !h.until.After(ended) || !slices.Equal(h.told, []string{"lease ended"}) {
 		t.Fatalf("the lease was moved by %v, and told was %q", h.until.Sub(ended), h.told)

@@ -65,7 +65,7 @@ func TestAGrantForAStampFromBeforeASuspendIsNone(t *testing.T) {
 	h, leader := w.hosts["b1"], w.hosts["a1"]
 	heartbeat := func(stamp time.Time) received {
 		return received{from: leader.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: &wire.Heartbeat{
-			Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true, Stamp: int64(stamp.Sub(h.core.began)),
+			Term: h.core.term, Round: leader.core.rounds.grantor.Round() + 1, Granted: true, Lease: int64(w.timing.Lease), Stamp: int64(stamp.Sub(h.core.began)),
 		}}}}}
 	}
 	take := func(slept time.Duration, ev event) (extended bool, ended bool) {

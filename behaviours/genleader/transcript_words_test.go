@@ -90,7 +90,7 @@ func (w *world) speak(t *testing.T, d *datadriven.TestData, args []string) bool 
 	switch d.Cmd {
 	case "heartbeat": // of an earlier term of that member, with a lease for the other
 		from, to := w.hosts[args[0]], w.hosts[args[1]]
-		old := &wire.Heartbeat{Term: uint64(number(t, d, args[2])), Round: 1000, Granted: true, Stamp: int64(w.now.Sub(to.core.began))}
+		old := &wire.Heartbeat{Term: uint64(number(t, d, args[2])), Round: 1000, Granted: true, Lease: int64(w.timing.Lease), Stamp: int64(w.now.Sub(to.core.began))}
 		to.take(received{from: from.self, packets: []*wire.Packet{{What: &wire.Packet_Heartbeat{Heartbeat: old}}}})
 	case "nonsense": // packets without content, with bytes that are no raft message, and with one for nobody
 		from, to := w.hosts[args[0]], w.hosts[args[1]]

@@ -27,7 +27,7 @@ func TestEveryPropertyTestIsSeeded(t *testing.T) {
 		seeded[dir] = seeded[dir] || bytes.Contains(text, []byte(`/bench/seeded"`))
 		return err
 	})
-	if err != nil || !checks[filepath.Join(root, "cluster", "planner")] {
+	if err != nil || !checks[filepath.Join(root, "cluster", "internal", "control", "planner")] {
 		t.Fatalf("the planner's property tests were not found: %v", err)
 	}
 	for dir, has := range checks {

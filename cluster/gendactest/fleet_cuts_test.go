@@ -12,7 +12,6 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
-	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/replicated"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/bench/long"
@@ -132,7 +131,8 @@ func TestAGroupLeavesAServerThatWorkersCannotReach(t *testing.T) {
 		followers := without(cutServers, leader.Name())
 		seats := replicated.Of("seats", seatsUpTo(3))
 		open := func(m *Member) {
-			_, err := opener(m)("seats", genleader.Config{Behaviour: seats.New()})
+			m.System().Root.Spawn(seats.Props())
+			_, err := seats.Group(s.ctx, m.System())
 			s.is(err, nil)
 		}
 		for _, name := range cutServers {

@@ -293,7 +293,8 @@ func TestAThinMemberCallsCastsAndReads(t *testing.T) {
 		seats := replicated.Of("seats", seatsUpTo(3))
 		var thin *actor.ActorSystem // the last member's
 		for _, m := range s.Members() {
-			_, err := opener(m)("seats", genleader.Config{Behaviour: seats.New()})
+			m.System().Root.Spawn(seats.Props())
+			_, err := seats.Group(s.ctx, m.System())
 			s.is(err, nil)
 			thin = m.System()
 		}
