@@ -31,7 +31,7 @@ func TestARestoreBringsBackAUsersGroup(t *testing.T) {
 		t.Helper()
 		names := []string{"a1", "w1", "b1"} // b1 is last, and so has every ticket
 		for _, name := range names {
-			c.ok(c.nodes[name].Group("tickets", genleader.Config{Behaviour: tickets.New()}))
+			c.nodes[name].System().Root.Spawn(tickets.Props())
 		}
 		for _, name := range names {
 			sold++

@@ -28,7 +28,6 @@ func TestLeaderBehaviours(t *testing.T) {
 		{name: "callbacks", inapplicable: notForCallbacks, declare: callbacksRelease},
 		{name: "child", inapplicable: notForCallbacks, declare: childRelease},
 		{name: "opened", inapplicable: notForOpened, declare: openedRelease},
-		{name: "opened-typed", inapplicable: notForOpenedTyped, declare: openedTypedRelease},
 	}
 	for i := range ways {
 		ways[i].onServers, ways[i].mend = true, restartFailedReplicas
@@ -56,13 +55,6 @@ func notForOpened(r row, m moment) string {
 		return "the program gets that error itself"
 	}
 	return notForCallbacks(r, m)
-}
-
-func notForOpenedTyped(r row, m moment) string {
-	if r == slow {
-		return "the function must not block, and has no entry with which to answer late"
-	}
-	return notForReplicated(r, m)
 }
 
 // restartFailedReplicas follows the advice of group-stuck and group-failing.
@@ -224,40 +216,6 @@ func openedRelease(c *code) release {
 		opened.Store(g)
 	}
 	return r
-}
-
-func openedTypedRelease(c *code) release {
-	if c.does(changesType) {
-		return openedLedger[int8](c)
-	}
-	return openedLedger[int](c)
-}
-
-// openedLedger opens a replicated state by Node.Group, without declaring it.
-func openedLedger[Count int | int8](c *code) release {
-	var isOpen atomic.Bool
-	ledger := replicated.Of(group, func(ledger *map[string]Count, id string) (bool, error) {
-		(*ledger)[id]++
-		return true, c.onLeaderWrite(id)
-	})
-	return release{
-		program: program.Program{Leaders: otherLeaders},
-		run: func(p platform.Process) {
-			_, err := nodeGroup(p)(group, genleader.Config{Behaviour: ledger.New()}) // after an error, all calls fail
-			isOpen.Store(err == nil)
-		},
-		write: func(ctx context.Context, p platform.Process, id string) error {
-			if !isOpen.Load() {
-				return errNotOpen
-			}
-			_, err := ledger.Call(ctx, p.System, id)
-			return err
-		},
-		read: func(ctx context.Context, p platform.Process) (map[string]int, error) {
-			counts := map[string]int{}
-			return counts, ledger.Read(ctx, p.System, copyTo[Count](counts))
-		},
-	}
 }
 
 func groupRelease(declared program.Leaders, find func(context.Context, platform.Process) (*genleader.Group, error)) release {
