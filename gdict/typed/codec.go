@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"reflect"
 	"strconv"
-	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -120,40 +118,22 @@ func (ordered[T]) Decode(b []byte) (T, error) {
 	return v, nil
 }
 
-// JSON is the codec of whatever encoding/json can encode, and the default for values of types that have no other. It also stores a value
-// that comes back changed, and warns of that in slog.Default, once for each type. ExactJSON refuses such a value.
-func JSON[T any]() Codec[T] { return jsonCodec[T]{} }
-
-// ExactJSON is JSON that refuses a value which would come back changed: one with an unexported field, an integer in an interface, or a string
-// that is not UTF-8. Both codecs read what the other has written.
+// ExactJSON is the codec of whatever encoding/json can encode, and the default for values of types that have no other. It refuses a value
+// that would come back changed: one with an unexported field, an integer in an interface, or a string that is not UTF-8.
 func ExactJSON[T any]() Codec[T] { return jsonCodec[T]{exact: true} }
+
+// JSON is ExactJSON that also stores a value which comes back changed, such as one with a cache in an unexported field. Both codecs read
+// what the other has written.
+func JSON[T any]() Codec[T] { return jsonCodec[T]{} }
 
 type jsonCodec[T any] struct{ exact bool }
 
-var warnedTypes sync.Map // has each reflect.Type of which JSON has changed a value
-
 func (c jsonCodec[T]) Append(dst []byte, v T) ([]byte, error) {
 	b, err := json.Marshal(v)
-	switch {
-	case err != nil:
-	case c.exact:
+	if err == nil && c.exact {
 		err = statecodec.Verify(b, &v)
-	default:
-		warnIfChanged(b, &v)
 	}
 	return append(dst, b...), err
-}
-
-func warnIfChanged[T any](encoded []byte, v *T) {
-	of := reflect.TypeFor[T]()
-	if _, warned := warnedTypes.Load(of); warned {
-		return
-	}
-	if err := statecodec.Verify(encoded, v); err != nil {
-		if _, warned := warnedTypes.LoadOrStore(of, true); !warned {
-			slog.Warn("a dictionary stores a value that comes back changed; the codec typed.ExactJSON refuses it", slog.Any("err", err))
-		}
-	}
 }
 
 func (jsonCodec[T]) Decode(b []byte) (v T, err error) {
@@ -213,7 +193,7 @@ func valueCodec[V any]() Codec[V] {
 		codec = named[V](Decimal[int64](), Decimal[uint64]())
 	}
 	if codec == nil {
-		codec = JSON[V]()
+		codec = ExactJSON[V]()
 	}
 	return codec
 }

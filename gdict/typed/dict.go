@@ -44,7 +44,7 @@ type Entry[K, V any] struct {
 // given.
 //
 // Defaults for keys: strings (Text) and byte slices (Raw) as they are, integers in their order (Ordered). Defaults for
-// values: protobuf messages (Proto), strings and byte slices as they are, integers as decimal text (Decimal), and JSON for
+// values: protobuf messages (Proto), strings and byte slices as they are, integers as decimal text (Decimal), and ExactJSON for
 // everything else. A type declared as a string, a byte slice or an integer is treated as such through reflection; naming the
 // codec avoids that: Codecs[ID, Price]{Key: Ordered[ID]()}.
 func Of[K, V any](dict *gdict.Dict, name string, codecs ...Codecs[K, V]) *Dict[K, V] {
