@@ -50,8 +50,9 @@ type Dict struct {
 // A dictionary is this member's copy, which guarded Dicts have in common.
 type dictionary struct {
 	layout    entitydata.Layout
-	limits    limits      // of this member, for what it admits as leader
-	hasLent   atomic.Bool // this member has admitted a transaction under other limits than its own: see UsingReserve
+	limits    limits        // of this member, for what it admits as leader
+	excess    atomic.Uint64 // see limits.excessOf; measured when this member was elected
+	hasLent   atomic.Bool   // this member has admitted a transaction under other limits than its own: see UsingReserve
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
 	caller    atomic.Pointer[Caller] // for reads; writes go through writer
 	now       atomic.Pointer[state]
@@ -139,7 +140,7 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 	if err != nil {
 		return nil, encodeReply(result{err: err, unlogged: true})
 	}
-	if lent, is := d.limits.lentTo(c.op, now.size); is {
+	if lent, is := d.limits.lentTo(c.op, now.size, d.excessNow(now.size)); is {
 		d.hasLent.Store(true)
 		return encodeCommand(req, lent), nil
 	}
@@ -148,10 +149,12 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 
 // ordered is what the log gets of a request: with this member's limits, if others are in force or may be on their way.
 func (d *Dict) ordered(req []byte) []byte {
-	if l := d.now.Load().limits; l != nil && *l == d.limits && !d.hasLent.Load() {
+	now := d.now.Load()
+	own := d.limits.widened(d.excessNow(now.size))
+	if now.limits != nil && *now.limits == own && !d.hasLent.Load() {
 		return req
 	}
-	return encodeCommand(req, d.limits)
+	return encodeCommand(req, own)
 }
 
 // batch lets apply take entries of the log into the dictionary by step. Readers see them all at once, and then the

@@ -133,3 +133,79 @@ func TestAFullDictionaryDoesNotStopWhatItsReserveIsFor(t *testing.T) {
 		}
 	})
 }
+
+func TestALoweredLimitLeavesTheReserve(t *testing.T) {
+	const filled, reserve, entry = 40_000, 4000, entryCost + len("user/000")
+	for name, total := range map[string]int{
+		"far below what it holds":   10_000,
+		"just below what it holds":  filled - reserve - 500,
+		"into the reserve":          filled - reserve + 1000,
+		"the same as it has always": filled,
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, b *bus) {
+				b.bounds = []Option{MaxTotal(filled), Reserve("ours/", reserve)}
+				nodes := b.startThree(t)
+				keys := 0
+				fillUp := func(prefix string, conds ...Cond) (bytes int) {
+					for ; ; bytes += entry {
+						keys++
+						_, err := nodes[0].dict.Txn(t.Context(), If(conds...), Then(Store(fmt.Sprintf("%s%03d", prefix, keys), nil)))
+						if full, is := errors.AsType[*LimitError](err); is && full.What == whatTotal {
+							return bytes
+						}
+						if err != nil {
+							t.Fatal(err)
+						}
+					}
+				}
+				fillUp("user/")
+				b.bounds = []Option{MaxTotal(total), Reserve("ours/", reserve)}
+				for i, name := range []string{"n1", "n2", "n3"} {
+					b.cut(name).stop(t)
+					nodes[i] = b.start(t, name, uint64(100+i), []string{"n1", "n2", "n3"}, 0)
+					time.Sleep(10 * time.Second)
+				}
+				wantReserve := func(when string) {
+					users, lent, ours := fillUp("user/"), fillUp("user/", UsingReserve()), fillUp("ours/")
+					if users > 0 || max(lent-reserve/2, reserve/2-lent, lent+ours-reserve, reserve-lent-ours) > entry {
+						t.Errorf("%s: users stored %d bytes, and %d with UsingReserve; the reserve took %d", when, users, lent, ours)
+					}
+				}
+				wantReserve("after the change")
+
+				if _, err := nodes[0].dict.ErasePrefix(t.Context(), "user/"); err != nil {
+					t.Fatal(err)
+				}
+				fillUp("user/")
+				wantReserve("after room was made")
+				if used, _ := nodes[0].dict.View().Bytes(); used > uint64(total) {
+					t.Errorf("it holds %d bytes after room was made, and the limit is %d", used, total)
+				}
+				same(t, nodes...)
+				for _, n := range nodes {
+					n.stop(t)
+				}
+			})
+		})
+	}
+}
+
+func TestOnlyWhatTheLimitsCouldNotHaveMadeWidensTheReserve(t *testing.T) {
+	lowered := settingsOf([]Option{MaxTotal(10_000), Reserve("ours/", 4000)}).limits
+	for _, c := range []struct{ users, ours, want uint64 }{
+		{users: 3000, ours: 3000},
+		{users: 6000, ours: 4000}, // else each election would add a reserve
+		{users: 7000, ours: 1000, want: 2000},
+		{users: 3000, ours: 8000, want: 5000},
+	} {
+		d := New()
+		for key, size := range map[string]uint64{"user/": c.users, "ours/": c.ours} {
+			o := store{key: []byte(key), value: make([]byte, size-cost(len(key), 0))}
+			d.apply(d.View().Rev()+1, 1, encodeCommand(encodeOp(o), d.limits))
+		}
+		if got := lowered.excessOf(d.now.Load()); got != c.want {
+			t.Errorf("%+v: the excess is %d", c, got)
+		}
+	}
+}

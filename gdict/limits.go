@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
 
 	"github.com/gendac/gendac/gdict/internal/hook"
@@ -106,40 +105,6 @@ func MaxSessions(n int) Option {
 // MaxOwners bounds how many actors may own keys at the same time. It panics if n is not positive.
 func MaxOwners(n int) Option {
 	return limitTo(whatOwners, n, func(l *limits) *uint64 { return &l.owners })
-}
-
-// Reserve keeps n bytes of MaxTotal for the keys that begin with prefix, so that a dictionary full of other keys still
-// takes these. Other keys can make the whole dictionary grow up to MaxTotal less n, keys under prefix up to MaxTotal.
-// There is at most one reserve, and none by default; a second Reserve replaces the first. Reserve panics if prefix is
-// empty or n is not positive, and New if n is not less than MaxTotal.
-func Reserve(prefix string, n int) Option {
-	if prefix == "" {
-		panic("gdict: a reserve for all keys is none: name a prefix")
-	}
-	set := limitTo(whatReserve, n, func(l *limits) *uint64 { return &l.reserve })
-	return func(s *settings) {
-		s.prefix = prefix
-		set(s)
-	}
-}
-
-// UsingReserve is a condition that lets its transaction fill half of the Reserve with any keys. It is for the few small writes that are
-// needed to make room in a full dictionary. It holds unless somebody stores the key "\x00reserve".
-func UsingReserve() Cond { return Missing(reserveKey) }
-
-const reserveKey = "\x00reserve"
-
-// lentTo returns the limits for an operation with UsingReserve, if a dictionary of that size is nearly full.
-func (l limits) lentTo(o op, size uint64) (_ limits, isLent bool) {
-	t, isTxn := o.(txn)
-	if !isTxn || size+l.reserve < l.room(nil) {
-		return l, false
-	}
-	l.reserve -= l.reserve / 2
-	return l, slices.ContainsFunc(t.ifs, func(c cond) bool {
-		key, _ := c.about()
-		return string(key) == reserveKey
-	})
 }
 
 func limitTo(what string, n int, field func(*limits) *uint64) Option {
