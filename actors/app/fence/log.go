@@ -33,13 +33,13 @@ type Record struct {
 	Data  []byte
 }
 
-// OpenLog opens the log for an active of that epoch, and creates it if it is missing. Afterwards no record of an older epoch is
+// OpenLog opens the log for an active of that epoch, and creates it for its owner alone if it is missing. Afterwards no record of an older epoch is
 // added to those that count: read them now, with Records. It returns a *StaleError if a newer epoch has opened the log.
 func OpenLog(path string, epoch uint64) (*Log, error) {
 	if err := checkEpoch(path, epoch); err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o644)
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, wrap(path, err)
 	}
