@@ -1,8 +1,9 @@
 // Package keyring is not for users: it keeps what certificate files said when they were last good, and knows for whom a certificate speaks.
 //
-// A certificate is either a member's or a user's. A member's has the member's name, see Members, or its open type, see Types.
+// A certificate from a file is either a member's or a user's. A member's has the member's name, see Members, or its open type, see Types.
 // A user's has what the user may do with the
-// admin API, see Access. One that has both is a user's, so that no user can speak for a member.
+// admin API, see Access. One that has both is a user's, so that no user can speak for a member. For one that is derived from a secret,
+// see secret.go.
 package keyring
 
 import (
@@ -37,9 +38,10 @@ const (
 
 // A Ring holds what the files said when they were last good. Nil is a ring without files: nothing is ever wrong with it.
 type Ring struct {
-	files Files
-	check func(*Keys) error
-	now   atomic.Pointer[Keys]
+	files     Files
+	read      func() (*Keys, error)
+	isDerived bool
+	now       atomic.Pointer[Keys]
 }
 
 // Keys are what the files said.
@@ -54,10 +56,19 @@ type Keys struct {
 // Open reads the files. They are good if check has no objection; it may also narrow Begin and End. The errors are of type *Error, or those of
 // check.
 func Open(files Files, check func(*Keys) error) (*Ring, error) {
-	r := &Ring{files: files, check: check}
+	r := &Ring{files: files, read: func() (*Keys, error) {
+		keys, err := files.read()
+		if err != nil {
+			return nil, err
+		}
+		return keys, check(keys)
+	}}
 	_, err := r.Reload()
 	return r, err
 }
+
+// IsDerived reports whether the ring is that of a secret.
+func (r *Ring) IsDerived() bool { return r != nil && r.isDerived }
 
 // Keys returns what the files said when they were last good.
 func (r *Ring) Keys() *Keys { return r.now.Load() }
@@ -67,10 +78,7 @@ func (r *Ring) Reload() (changed bool, err error) {
 	if r == nil {
 		return false, nil
 	}
-	next, err := r.files.read()
-	if err == nil {
-		err = r.check(next)
-	}
+	next, err := r.read()
 	if err != nil {
 		return false, err
 	}
@@ -149,13 +157,29 @@ func (r *Ring) Watch(done <-chan struct{}, every time.Duration, log *slog.Logger
 		switch {
 		case err != nil && err.Error() != failed:
 			failed = err.Error()
-			log.Warn("the certificate files cannot be used, what was read before stays in use", slog.Any("err", err))
+			log.Warn("the "+r.source()+" cannot be used, what was read before stays in use", slog.Any("err", err))
 		case err == nil:
 			failed = ""
 		}
 		if changed {
-			log.Info("certificate files read again", slog.Any("until", r.Keys().End))
+			r.LogChange(log)
 			warned = time.Time{}
 		}
 	}
+}
+
+// LogChange says that Reload has found a change.
+func (r *Ring) LogChange(log *slog.Logger) {
+	if r.isDerived {
+		log.Info("secret file read again")
+		return
+	}
+	log.Info("certificate files read again", slog.Any("until", r.Keys().End))
+}
+
+func (r *Ring) source() string {
+	if r.isDerived {
+		return "secret file"
+	}
+	return "certificate files"
 }

@@ -1,0 +1,12 @@
+//go:build !linux
+
+package localuser
+
+import (
+	"errors"
+	"net/netip"
+)
+
+func ownerOf(_, _ netip.AddrPort) (uid int, err error) { return 0, errors.ErrUnsupported }
+
+func namesOwners() bool { return false }
