@@ -123,6 +123,9 @@ func siteOf(ctx *app.Context) app.Site {
 }
 
 func (c Config) inherits(name string) bool {
+	if name == "GENDAC_SECRET" { // it makes an admin of the cluster, and no pattern of EnvFrom is meant to give that away
+		return false
+	}
 	return slices.Contains(inherited, name) || slices.ContainsFunc(c.EnvFrom, func(from string) bool {
 		prefix, all := strings.CutSuffix(from, "*")
 		return from == name || all && strings.HasPrefix(name, prefix)

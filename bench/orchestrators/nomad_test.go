@@ -117,6 +117,8 @@ func startSystemJob(t *testing.T) nomadJob {
 	agents := startNomad(t, dir)
 	write(t, "cluster.yaml", specification)
 	write(t, "job.hcl", job)
+	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac", "secret=bJ3/5tQ+0Yw7mGf1cR8zXk2LhV9dPa4s")
 	run(t, "nomad", "job", "run", "-detach", "job.hcl")
+	await(t, `(?s)(GENDAC_SECRET=bJ3/5tQ\+0Yw7mGf1cR8zXk2LhV9dPa4s\n.*){3}`, output("sh", "-c", `for m in $(pgrep -f '^[^ ]*gendac node'); do tr '\0' '\n' </proc/$m/environ; done`))
 	return nomadJob{name: "gendac", text: job, voters: `--name (a1|b1|w1) `, sockets: "*/admin.sock", members: 3, agents: agents}
 }

@@ -37,6 +37,9 @@ type Process struct {
 	lines  chan string   // the output that a test of [Talk] has yet to read
 }
 
+// SecretVariable gives a member the secret that it needs beyond loopback.
+const SecretVariable = "GENDAC_SECRET=only the networks of tests have this secret"
+
 // Self is the test binary as a command, with further variables. An init or TestMain has to look for them.
 func Self(env ...string) *exec.Cmd {
 	cmd := exec.Command(Must(os.Executable()))

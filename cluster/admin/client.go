@@ -125,7 +125,7 @@ func (c Client) http() (client *http.Client, base string) {
 		}
 		return &wary{Conn: conn}, nil
 	}
-	way := &stated{RoundTripper: &http.Transport{DisableKeepAlives: true, DialContext: dial, DialTLSContext: dial}, by: c.By, why: c.Why, token: c.Token, member: c.Member}
+	way := &stated{RoundTripper: &http.Transport{DisableKeepAlives: true, DialContext: dial, DialTLSContext: dial}, by: c.By, why: c.Why, token: c.token(), member: c.Member}
 	return &http.Client{Transport: way, CheckRedirect: noRedirect}, base
 }
 

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
@@ -24,6 +26,8 @@ type TLS struct {
 	CAFile            string // the authorities that members' certificates are signed by; default: those of the system
 	CertFile, KeyFile string // the certificate of the client, if it has one
 	Name              string // in the member's certificate; default: the host of the address
+	// Secret is that of the cluster, as node.Config has it. It makes the client an admin. It is not used if a file is given.
+	Secret string
 }
 
 // A neverSent request has done nothing. The text says what to do about that.
@@ -33,6 +37,9 @@ type neverSent struct{ text string }
 func (n *neverSent) Error() string { return n.text }
 
 func (t TLS) config(host string) (*tls.Config, error) {
+	if t.Secret != "" && t.CAFile+t.CertFile+t.KeyFile == "" {
+		return configOfSecret(keyring.Secret{Text: t.Secret}, cmp.Or(t.Name, host))
+	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS13, ServerName: cmp.Or(t.Name, host)}
 	if t.CertFile != "" || t.KeyFile != "" {
 		cert, err := tls.LoadX509KeyPair(t.CertFile, t.KeyFile)
@@ -52,6 +59,35 @@ func (t TLS) config(host string) (*tls.Config, error) {
 		return nil, fmt.Errorf("the authority of the member, GENDAC_ADMIN_CA: %w", err)
 	}
 	return cfg, nil
+}
+
+// configOfSecret takes the cluster's name from the member's certificate, which is believed only if it fits that name and the secret. A
+// certificate of another kind needs an authority of the system, and the host's name.
+func configOfSecret(secret keyring.Secret, host string) (*tls.Config, error) {
+	if bad, isBad := errors.AsType[*keyring.Error](secret.Check()); isBad {
+		return nil, errors.New(keyring.SecretVariable + " " + bad.Problem)
+	}
+	own := &tls.Certificate{}
+	return &tls.Config{
+		MinVersion: tls.VersionTLS13, ServerName: host, InsecureSkipVerify: true, // VerifyConnection judges
+		VerifyConnection: func(s tls.ConnectionState) error {
+			cluster := keyring.ClusterOf(s.PeerCertificates[0])
+			if cluster == "" {
+				_, err := keyring.Verify(nil, s.PeerCertificates, x509.ExtKeyUsageServerAuth)
+				return cmp.Or(err, s.PeerCertificates[0].VerifyHostname(host))
+			}
+			keys, err := secret.Keys(cluster)
+			if err != nil {
+				return err
+			}
+			if _, err := keyring.Verify(keys.Authorities, s.PeerCertificates, x509.ExtKeyUsageServerAuth); err != nil {
+				return errors.New("it has another secret than " + keyring.SecretVariable)
+			}
+			own = &keys.Cert
+			return nil
+		},
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return own, nil },
+	}, nil
 }
 
 // secure makes TLS of a connection to addr. Nothing has been asked until it returns, so its errors are of type *neverSent.
@@ -76,7 +112,10 @@ func strange(err error) string {
 	var name x509.HostnameError
 	var invalid x509.CertificateInvalidError
 	var plain tls.RecordHeaderError
+	var shown *tls.CertificateVerificationError
 	switch {
+	case errors.As(err, &shown) && keyring.ClusterOf(shown.UnverifiedCertificates[0]) != "":
+		return "it has a secret: set " + keyring.SecretVariable + " to that, and none of GENDAC_ADMIN_CA, GENDAC_ADMIN_CERT and GENDAC_ADMIN_KEY"
 	case errors.As(err, &unknown):
 		return "its certificate is signed by an authority that is not known here: set GENDAC_ADMIN_CA to the file of the right one"
 	case errors.As(err, &name):
@@ -93,6 +132,15 @@ func strange(err error) string {
 	default:
 		return adminwire.Line(adminwire.RootCause(err))
 	}
+}
+
+// token returns what the client shows. On a system that cannot name the user of a connection, the member's user has a secret for its loopback port.
+func (c Client) token() string {
+	host, _, _ := net.SplitHostPort(c.Addr)
+	if c.Token == "" && adminwire.IsLoopback(host) && !localuser.CanCheck() {
+		return localuser.StoredSecret()
+	}
+	return c.Token
 }
 
 // checkPlain refuses to send a token where others can read it.

@@ -100,6 +100,7 @@ const (
 	AlarmTightTiming    = "tight-timing"
 	AlarmOneVoter       = "one-voter"
 	AlarmNotRunning     = "not-running"
+	AlarmNetworkTrusted = "network-trusted"
 )
 
 // An AlarmKind is what all alarms of one name have in common.
@@ -213,6 +214,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmTightTiming, Severity: Notice},
 	{Name: AlarmOneVoter, Severity: Notice},
 	{Name: AlarmNotRunning, Severity: Notice},
+	{Name: AlarmNetworkTrusted, Severity: Notice, Remedy: "unless only members reach those addresses, turn a secret on: see docs/operate/security.md"},
 }
 
 // AlarmKinds returns all kinds that this release knows.

@@ -19,11 +19,16 @@ import (
 type TLS = remoting.TLS
 
 // adminKeys are the certificate of the admin API, and the authorities of its users; nil if no other machine reaches it, or there are none. They
-// are the files of the links, unless it is given its own.
+// are those of the links, unless it is given its own.
 func (c *Config) adminKeys() (*keyring.Ring, error) {
 	files := cmp.Or(c.AdminTLS, c.TLS)
 	isFar := func(addr string) bool { return !adminserver.IsLocal(addr) }
-	if files == nil || !slices.ContainsFunc(append([]string{c.Admin}, c.AdminAlso...), isFar) {
+	switch secret := c.givenSecret(); {
+	case !slices.ContainsFunc(append([]string{c.Admin}, c.AdminAlso...), isFar):
+		return nil, nil
+	case files == nil && secret.IsGiven():
+		return keyring.OpenSecret(secret, c.Cluster)
+	case files == nil:
 		return nil, nil
 	}
 	keys, err := keyring.Open(*files, func(k *keyring.Keys) error {
@@ -53,7 +58,7 @@ func (n *Node) openAdmin(until <-chan struct{}) error {
 	return err
 }
 
-// Reload reads the certificate files again. The member also does so by itself, within seconds of a change. If a file is unusable,
+// Reload reads the certificate files or the SecretFile again. The member also does so by itself, within seconds of a change. If a file is unusable,
 // the error names it, and the former certificates stay in use.
 func (n *Node) Reload() error {
 	links := n.remoting.Reload()

@@ -128,6 +128,9 @@ func (c *cluster) spawn(cfg memberConfig) *process {
 	}
 	p, cmd := &process{}, exec.Command(argv[0], argv[1:]...)
 	cmd.Env = append(os.Environ(), memberVariable+"="+string(rig.Must(json.Marshal(cfg))))
+	if c.Network != nil {
+		cmd.Env = append(cmd.Env, rig.SecretVariable)
+	}
 	cmd.Stderr = c.logs[cfg.Name]
 	cmd.Stdout = rig.EachLine(func(line string) {
 		if s := new(admin.Status); json.Unmarshal([]byte(line), s) == nil {

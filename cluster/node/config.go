@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/usergroups"
 	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/page"
 	"github.com/gendac/gendac/cluster/member"
@@ -69,9 +70,18 @@ type Config struct {
 	// checks its certificates itself.
 	CheckRestart func(context.Context) error
 	Outputs      *osproc.Outputs // where the applications of Process keep their output, for "gendac logs"
-	Admin        string          // address of the admin API: host:port or unix:PATH; empty for none. Beyond loopback it needs TLS
-	TLS          *TLS            // certificates for the links between members; nil: no TLS, and the network must be trusted
-	DataDir      string          // directory for the member's state, created if necessary; default: StateDir
+	Admin        string          // address of the admin API: host:port or unix:PATH; empty for none. Beyond loopback it needs a secret or TLS
+	TLS          *TLS            // certificates for the links between members, in place of a secret
+	// Secret closes the cluster to processes that lack it. It has at least 24 random characters, and is the same on all members. During a
+	// change it is two secrets, with a comma between them. SecretFile names a file with that text, whose changes take effect within seconds.
+	// Default: the variable GENDAC_SECRET. See docs/operate/security.md.
+	//
+	// Without a secret or TLS, Bind and Advertise must be loopback addresses, and the member accepts only its own user and root.
+	Secret, SecretFile string
+	// TrustNetwork lets a member without a secret or TLS run at any address. Whoever reaches that is then an admin of the cluster, so use it
+	// only behind WireGuard or a service mesh.
+	TrustNetwork bool
+	DataDir      string // directory for the member's state, created if necessary; default: StateDir
 	// InMemory keeps nothing on disk. If a majority of the members ends at once, the dictionary and the epochs are lost, with every
 	// acknowledged write. So Stop first waits until the other members have all state.
 	InMemory bool
@@ -92,14 +102,14 @@ type Config struct {
 	AdminGroup string
 	// AdminAccess gives further groups of the operating system limited access to the Unix socket.
 	AdminAccess map[string]admin.Access
-	// AdminTokens requires a token from callers on a loopback address.
+	// AdminTokens requires a token from all callers on a loopback address. Without it, the member's own user and root need none.
 	AdminTokens bool
 	// AdminAlso are further addresses of the admin API.
 	AdminAlso []string
 	// AdminListeners are further sockets of the admin API that a service manager holds open: see systemd.Listeners. With them the API
 	// refuses to stop the member, because the next request would start it again.
 	AdminListeners []net.Listener
-	// AdminTLS has the certificates for admin addresses beyond loopback. Default: TLS.
+	// AdminTLS has the certificates for admin addresses beyond loopback. Default: TLS, or the secret.
 	AdminTLS *TLS
 	// Telemetry has the providers that get this member's metrics and traces. Without any, nothing is measured. See docs/operate/observability.md.
 	Telemetry telemetry.Config
@@ -115,6 +125,7 @@ type Config struct {
 	Leaders []genleader.Declaration
 
 	now       func() time.Time // the wall clock; tests replace it
+	secret    keyring.Secret   // of the links: see findSecret
 	addressed bool             // the specification says where the members are
 	joined    bool             // the specification is not the user's
 	guardDir  record.GuardDir  // zero unless Process is the default
@@ -187,7 +198,7 @@ func (c *Config) complete() error {
 		}
 		c.Discovery, c.addressed = discovery, true
 	}
-	return nil
+	return c.checkClosed()
 }
 
 // hasSome says whether this program has any application of the specification. Others may have the rest: the members of a rolling

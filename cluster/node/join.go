@@ -28,10 +28,13 @@ const (
 // Start calls it too. Call it yourself to end the wait with ctx, or to need something of the specification for c. Without ctx the wait
 // ends after c.JoinFor, or after 10 s if this member has kept a specification. The log says what is waited for.
 //
-// Errors: *Error for c; join.ErrNotMember, join.ErrRefused for another cluster, join.ErrNoSpecification if nobody has answered,
+// Errors: *Error for c; join.ErrNotMember, join.ErrRefused for another cluster or secret, join.ErrNoSpecification if nobody has answered,
 // *disk.CorruptError for the file; or why ctx has ended.
 func (c Config) WithSpec(ctx context.Context) (Config, error) {
 	if err := c.checkOpen(); err != nil {
+		return c, err
+	}
+	if err := c.findSecret(); err != nil {
 		return c, err
 	}
 	switch {
@@ -42,13 +45,13 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 	case c.Name == "":
 		return c, &Error{"Name", "", "must be given"}
 	}
-	if err := c.checkJoin(); err != nil {
+	if err := cmp.Or(c.checkJoin(), c.checkClosed()); err != nil {
 		return c, err
 	}
 	if err := c.keepState(); err != nil {
 		return c, err
 	}
-	self := remoting.Config{Name: c.Name, Cluster: c.Cluster, TLS: c.TLS}
+	self := c.identity()
 	if c.Type == "" {
 		self.OpenType = func(string) string { return "" } // a named member takes its specification from a named one
 	}

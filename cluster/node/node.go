@@ -75,6 +75,9 @@ func Start(cfg Config) (*Node, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
+	if err := cfg.checkWelcome(); err != nil {
+		return nil, err
+	}
 	outlived := &survivors{}
 	preflight := cfg.runCommands(given, outlived)
 	own, err := store.NewSpecification(cfg.Spec)
@@ -149,11 +152,10 @@ func (n *Node) assemble() error {
 		return err
 	}
 	seal := n.startGuard()
-	n.remoting, err = remoting.Start(n.system, remoting.Config{
-		Name: n.cfg.Name, Cluster: n.cfg.Spec.Cluster, Incarnation: n.core.Incarnation(),
-		Bind: n.cfg.Bind, Advertise: n.cfg.Advertise, TLS: n.cfg.TLS, Logger: n.cfg.Logger,
-		Known: n.core.Known, Type: n.cfg.Type, OpenType: n.core.OpenType, Seal: seal, Beside: n.cfg.System != nil, OnDemand: n.core.OnDemand(),
-	})
+	self := n.identity()
+	self.Incarnation, self.Bind, self.Advertise, self.Logger = n.core.Incarnation(), n.cfg.Bind, n.cfg.Advertise, n.cfg.Logger
+	self.Known, self.Seal, self.Beside, self.OnDemand = n.core.Known, seal, n.cfg.System != nil, n.core.OnDemand()
+	n.remoting, err = remoting.Start(n.system, self)
 	if err != nil {
 		return err
 	}

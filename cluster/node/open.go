@@ -156,7 +156,14 @@ func (b backend) Bootstrap(ctx context.Context) error { return assembly.Bootstra
 
 // asker puts questions to other members. It is made anew each time, because certificates are replaced.
 func (n *Node) asker() (*remoting.Asker, error) {
-	return remoting.NewAsker(remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS, OpenType: n.core.OpenType})
+	return remoting.NewAsker(n.identity())
+}
+
+// identity is Config.identity of a member that knows who is admitted.
+func (n *Node) identity() remoting.Config {
+	self := n.cfg.identity()
+	self.OpenType = n.core.OpenType
+	return self
 }
 
 var _ assembly.Petitioner = surveying{}

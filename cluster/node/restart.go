@@ -6,7 +6,6 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
-	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -33,7 +32,7 @@ func (n *Node) restartAlarms(ctx context.Context) []admin.Alarm {
 
 // checkRestart reads the files again that a start reads.
 func (n *Node) checkRestart(ctx context.Context) error {
-	if err := (remoting.Config{Name: n.cfg.Name, Type: n.cfg.Type, TLS: n.cfg.TLS}).CheckTLS(); err != nil {
+	if err := n.cfg.identity().CheckTLS(); err != nil {
 		return err
 	}
 	if _, err := n.cfg.adminKeys(); err != nil {

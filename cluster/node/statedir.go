@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/storage/disk"
 )
 
@@ -62,15 +63,11 @@ func usualStateDir(cluster, member string) (string, error) {
 		}
 		return filepath.Join(first, below), nil
 	}
-	state := os.Getenv("XDG_STATE_HOME")
-	if !filepath.IsAbs(state) { // the XDG specification has relative paths ignored
-		home, err := os.UserHomeDir()
-		if err != nil || !filepath.IsAbs(home) {
-			return "", ErrNoStateDir
-		}
-		state = filepath.Join(home, ".local", "state")
+	home, isKnown := localuser.StateHome()
+	if !isKnown {
+		return "", ErrNoStateDir
 	}
-	return filepath.Join(state, "gendac", below), nil
+	return filepath.Join(home, below), nil
 }
 
 // keepState decides where this member keeps its state: in the directory that was given, in the default one, or nowhere.

@@ -22,7 +22,7 @@ var _ assembly.Surveyor = surveying{}
 
 func (n *Node) surveying(l links) surveying {
 	n.remoting.AnswerApplicants(surveyKind, n.core.Surveyed)
-	return surveying{l, remoting.Config{Name: n.cfg.Name, Cluster: n.cfg.Cluster, TLS: n.cfg.TLS, OpenType: n.core.OpenType}, n.core.IsMember}
+	return surveying{l, n.identity(), n.core.IsMember}
 }
 
 // Survey implements assembly.Surveyor.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -21,6 +22,20 @@ import (
 
 // longLease outlasts the patience of the tests, so only a proven death lets a safe group fail over in time.
 const longLease = "timing: {lease: 60s, start_after: 75s}\n"
+
+// secretOf returns the environment that a manifest gives a container once its user has made a secret.
+func secretOf(t *testing.T, manifest, passes string) []string {
+	t.Helper()
+	if !regexp.MustCompile(passes).Match(built(t)[manifest]) {
+		t.Fatalf("%s has no %s", manifest, passes)
+	}
+	return []string{rig.SecretVariable}
+}
+
+const (
+	inKubernetes = `name: GENDAC_SECRET, valueFrom: {secretKeyRef`
+	inNomad      = `(?s)GENDAC_SECRET={{.*data += local.secret\s+destination = "secrets/.*"\s+env += true`
+)
 
 // A space is a set of namespaces with its own process 1.
 type space struct {

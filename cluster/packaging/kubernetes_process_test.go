@@ -98,11 +98,14 @@ func (o objects) pod(name, ip string, server *httptest.Server) container {
 	template := o.set.Spec.Template.Spec.Containers[0]
 	args := strings.Join(template.Args, "\n")
 	for _, v := range template.Env {
-		args = strings.ReplaceAll(args, "$("+v.Name+")", map[string]string{"metadata.name": name, "status.podIP": ip}[v.ValueFrom.FieldRef.FieldPath])
+		if from := v.ValueFrom.FieldRef; from != nil {
+			args = strings.ReplaceAll(args, "$("+v.Name+")", map[string]string{"metadata.name": name, "status.podIP": ip}[from.FieldPath])
+		}
 	}
 	host, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	return container{
-		image: template.Image, args: strings.Split(args, "\n"), env: []string{"KUBERNETES_SERVICE_HOST=" + host, "KUBERNETES_SERVICE_PORT=" + port},
+		image: template.Image, args: strings.Split(args, "\n"),
+		env: append(secretOf(t, "kubernetes/gendac.yaml", inKubernetes), "KUBERNETES_SERVICE_HOST="+host, "KUBERNETES_SERVICE_PORT="+port),
 		files: artifacts{
 			template.VolumeMounts[0].MountPath + "/cluster.yaml": []byte(o.config.Data["cluster.yaml"]),
 

@@ -36,7 +36,8 @@ func TestTheComposeFileRunsAndAGuardOutlivesItsMember(t *testing.T) {
 	for name, s := range file.Services {
 		mount := strings.Split(s.Volumes[0], ":")
 		files := artifacts{mount[1]: slices.Concat(built(t)[path.Join("compose", mount[0])], []byte(longLease))}
-		members[name] = container{image: s.Image, args: s.Command, files: files}.unpack(t, hostsFile(1, "a1", "b1", "w1"))()
+		env := secretOf(t, "compose/compose.yaml", `GENDAC_SECRET: \$`)
+		members[name] = container{image: s.Image, args: s.Command, env: env, files: files}.unpack(t, hostsFile(1, "a1", "b1", "w1"))()
 	}
 	for name, s := range file.Services {
 		members[name].await("ready", s.Healthcheck.Test[1:]...)
@@ -70,6 +71,7 @@ func TestTheCommandLineOfTheNomadJobMakesACluster(t *testing.T) {
 	for _, name := range []string{"a1", "b1", "w1"} {
 		c := container{image: field(`default = "(.*)"`), files: artifacts{field(`destination = "(local.*)"`): built(t)["nomad/"+field(`file\("(.*)"\)`)]}}
 		rig.Check(t, json.Unmarshal([]byte(strings.NewReplacer("${meta.gendac_member}", name, "${NOMAD_PORT_admin}", "0").Replace(field(`args += concat\((.*\])`))), &c.args))
+		c.env = secretOf(t, "nomad/gendac.nomad.hcl", inNomad)
 		last = c.unpack(t, hostsFile(2, "a1.example.net", "b1.example.net", "w1.example.net"))()
 	}
 	awaitActive(last, "a1|b1")

@@ -59,7 +59,7 @@ func TestThePodsOfTheDeploymentAreAdmitted(t *testing.T) {
 			}
 		}
 		files := artifacts{template.VolumeMounts[0].MountPath + "/cluster.yaml": []byte(o.config.Data["cluster.yaml"])}
-		return container{image: template.Image, args: strings.Split(args, "\n"), files: files}
+		return container{image: template.Image, args: strings.Split(args, "\n"), env: secretOf(t, "kubernetes/deployment.yaml", inKubernetes), files: files}
 	})
 }
 
@@ -79,7 +79,7 @@ func TestTheAllocationsOfTheNomadJobAreAdmitted(t *testing.T) {
 			"/alloc/data", "/var/lib/gendac", // which Nomad mounts
 			"${NOMAD_SECRETS_DIR}", "/local",
 		)
-		c.files["local/consul-token"] = []byte("anonymous")
+		c.files["local/consul-token"], c.env = []byte("anonymous"), secretOf(t, "nomad/workers.nomad.hcl", inNomad)
 		rig.Check(t, json.Unmarshal([]byte(values.Replace(field(`args += concat\((.*"--type", "`+openType+`".*\])`))), &c.args))
 		return c
 	})

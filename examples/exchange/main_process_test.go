@@ -49,7 +49,7 @@ func (e *site) start(names ...string) {
 	for _, name := range names {
 		kind, _, _ := strings.Cut(name, "-")
 		consul, _, _ := strings.Cut(e.net.JudgeAddr(name), ":")
-		self := rig.Self(memberVariable + "=1")
+		self := rig.Self(memberVariable+"=1", rig.SecretVariable)
 		argv := e.net.Command(name, self.Path, "--discovery", "consul", "--consul", consul+":8500", "--type", kind, "--name", name,
 			"--bind", e.net.Addr(name), "--data", name, "--admin", "unix:"+name+".sock")
 		cmd := exec.Command(argv[0], argv[1:]...)

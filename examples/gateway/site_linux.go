@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"embed"
 	"errors"
 	"fmt"
@@ -70,6 +71,7 @@ func (s *site) start(member string) error {
 		"--data", s.path(member), "--admin", s.admin(member), "--agent-check", ":7401")
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = s.dir, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Env = append(os.Environ(), "GENDAC_SECRET="+secret)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -128,3 +130,6 @@ func (s *site) close(failure error) error {
 	}
 	return errors.Join(failure, os.RemoveAll(s.dir))
 }
+
+// secret closes the cluster to processes that lack it.
+var secret = rand.Text()

@@ -32,6 +32,9 @@ var unplayed = []string{
 	"docs/tests/systemd_process_test.go", // it gives --bootstrap
 }
 
+// beyondLoopback are the examples whose members run in network namespaces. They take the upgrade step, and get a secret.
+var beyondLoopback = []string{"examples/exchange", "examples/gateway"}
+
 // former builds the examples and the manual's programs of the latest release against today's source, and runs them by that release's own
 // tests. Those with real processes run only with -release or -run.
 func (r *runner) former() error { return r.playRelease(latestRelease) }
@@ -43,7 +46,7 @@ func (r *runner) playRelease(release string) error {
 	}
 	defer os.RemoveAll(scratch) //nolint:errcheck // it is a temporary directory
 	mixed := *r
-	mixed.root = mixedRoot(scratch)
+	mixed.root, mixed.needSecret = mixedRoot(scratch), beyondLoopback
 	defer func() { r.cpu = mixed.cpu }()
 
 	if _, err := mixed.read("env", roomy, "go", "list", "-export", "./examples/..."); err != nil { // it compiles, and links nothing

@@ -82,15 +82,16 @@ var releaseParts = []string{
 
 // A runner is where the steps find what they share.
 type runner struct {
-	root     string // top of the repository
-	ci       bool   // nothing may be skipped
-	nice     bool   // its commands have the lowest priority
-	out      io.Writer
-	fuzzTime string         // as go test takes it
-	match    *regexp.Regexp // chooses process tests
-	release  bool           // the check is that before a release
-	verbose  bool           // the times of quick process tests are printed too
-	cpu      time.Duration  // of the commands of the present step, and of the processes that they have waited for
+	root       string // top of the repository
+	ci         bool   // nothing may be skipped
+	nice       bool   // its commands have the lowest priority
+	out        io.Writer
+	fuzzTime   string         // as go test takes it
+	match      *regexp.Regexp // chooses process tests
+	release    bool           // the check is that before a release
+	verbose    bool           // the times of quick process tests are printed too
+	needSecret []string       // the directories whose process tests get a cluster's secret
+	cpu        time.Duration  // of the commands of the present step, and of the processes that they have waited for
 }
 
 func main() {

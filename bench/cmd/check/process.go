@@ -207,6 +207,9 @@ func (r *runner) runOne(scratch string, t processTest) outcome {
 	cmd := command(t.program(scratch), "-test.run=^"+t.name+"$", "-test.v", "-test.timeout=10m", "-test.paniconexit0")
 	cmd.Dir = r.path(t.dir)
 	cmd.Env = append(cmd.Environ(), rig.Programs+"="+filepath.Join(scratch, "programs"), promptExit)
+	if slices.Contains(r.needSecret, t.dir) {
+		cmd.Env = append(cmd.Env, rig.SecretVariable)
+	}
 	o := execute(scratch, cmd)
 	o.err = verdict(t.name, o)
 	return o

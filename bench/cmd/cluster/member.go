@@ -98,7 +98,7 @@ func runMember(ctx context.Context, args []string, in io.Reader, out io.Writer) 
 		apps[name] = constructorOf(name, unit{recorder: r, numbering: numbers}, *actors)
 	}
 	cfg := node.Config{
-		Name: *name, Spec: what, Apps: apps, DataDir: *data, InMemory: *data == "",
+		Name: *name, Spec: what, Apps: apps, DataDir: *data, InMemory: *data == "", TrustNetwork: true, // unless GENDAC_SECRET has one
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if *agent != "" {

@@ -19,6 +19,7 @@ type options struct {
 	discoveries []string
 	servers     int
 	actors      bool
+	secret      bool
 	callers     bool
 	members     []int
 	units       []int
@@ -59,6 +60,7 @@ func parse(args []string, out io.Writer) (options, error) {
 	flags.BoolVar(&o.disk, "disk", false, "members keep their state in a temporary directory, as real ones do by default, instead of in memory")
 	discoveries := flags.String("discovery", staticList, "static: the members are named; consul: they are of an open type, and find each other through a real agent; static,consul: a run each")
 	flags.IntVar(&o.servers, "servers", 0, "3 or 5 further members that vote and run nothing, beside which the -members are thin workers; needs -discovery consul")
+	flags.BoolVar(&o.secret, "secret", true, "the members have a secret, and so use TLS; with false they trust the network")
 	flags.BoolVar(&o.actors, "actors", false, "each active instance is an actor, by app.Props")
 	flags.BoolVar(&o.callers, "callers", false, "during each fault, other members call the units that it hits; needs -actors")
 	flags.BoolVar(&o.virtual, "virtual", false, "measure a leader alone, whose members are a table: -members goes up to 10000")

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -133,7 +134,19 @@ func (g *gendac) command(member int) (*exec.Cmd, error) {
 		argv := g.wires.Command(g.names[member], cmd.Args...)
 		cmd = exec.Command(argv[0], argv[1:]...)
 	}
+	if err == nil {
+		cmd.Env = append(os.Environ(), "GENDAC_SECRET="+g.size.secretText())
+	}
 	return cmd, err
+}
+
+var secretOfRun = rand.Text()
+
+func (o options) secretText() string {
+	if o.secret {
+		return secretOfRun
+	}
+	return ""
 }
 
 // addresses are on loopback, or in a network that can be cut.

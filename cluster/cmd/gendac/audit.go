@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -18,6 +19,7 @@ import (
 func order(addr, reason string) admin.Client {
 	return admin.Client{Addr: addr, By: whoAsks(), Why: reason, Token: os.Getenv("GENDAC_TOKEN"), TLS: admin.TLS{
 		CAFile: os.Getenv("GENDAC_ADMIN_CA"), CertFile: os.Getenv("GENDAC_ADMIN_CERT"), KeyFile: os.Getenv("GENDAC_ADMIN_KEY"), Name: os.Getenv("GENDAC_ADMIN_NAME"),
+		Secret: os.Getenv(keyring.SecretVariable),
 	}}
 }
 

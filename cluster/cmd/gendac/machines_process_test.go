@@ -37,7 +37,7 @@ const rackPatience = 90 * time.Second
 
 var rackWait = rig.Patience{Within: rackPatience, Every: 100 * time.Millisecond}
 
-var rackEnv = []string{"PATH=/usr/sbin:/usr/bin", "GENDAC_CGROUP=off"}
+var rackEnv = []string{"PATH=/usr/sbin:/usr/bin", "GENDAC_CGROUP=off", rig.SecretVariable}
 
 // newRack takes the applications and groups of the specification, which may merge *slow. With systemd, that is process 1 of a1 and b1.
 func newRack(t *testing.T, systemd bool, applications string) *rack {

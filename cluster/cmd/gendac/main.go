@@ -174,7 +174,8 @@ Write a specification, check it, run one "gendac node" per machine, and look at 
 
 These variables say which member is asked, and by whom:
   GENDAC_ADMIN                         its address; https://HOST:PORT if it is on another machine
-  GENDAC_ADMIN_CA                      file with the authority of its certificate
+  GENDAC_SECRET                        the cluster's secret, which makes you an admin there
+  GENDAC_ADMIN_CA                      or a file with the authority of its certificate
   GENDAC_ADMIN_NAME                    the name in that certificate, if it is not HOST
   GENDAC_ADMIN_CERT, GENDAC_ADMIN_KEY  files with your own certificate
   GENDAC_TOKEN                         or the secret of a token`,

@@ -63,7 +63,7 @@ func TestWhatTheUserDidWrongIsOneLineAndStatus2(t *testing.T) {
 		"mistyped command":          {[]string{"statsu"}, `unknown command "statsu" for "gendac": did you mean status?; see gendac --help`},
 		"mistyped subcommand":       {[]string{"dict", "gett"}, `unknown command "gett" for "gendac dict": did you mean get?; see gendac dict --help`},
 		"mistyped flag":             {[]string{"status", "--timeuot", "1s"}, `status: unknown flag: --timeuot: did you mean --timeout?; usage: gendac status [flags]`},
-		"admin for everybody":       {[]string{"node", "-f", good, "--name", "a1", "--admin", "0.0.0.0:0"}, `node: --admin: admin: address "0.0.0.0:0": other machines reach this address, and it needs TLS: give --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`},
+		"admin for everybody":       {[]string{"node", "-f", good, "--name", "a1", "--admin", "0.0.0.0:0"}, `node: --admin: admin: address "0.0.0.0:0": other machines reach this address, and it needs TLS: give a secret, or --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`},
 		"unknown flag":              {[]string{"status", "--colour"}, `status: unknown flag: --colour; usage: gendac status [flags]`},
 		"superfluous argument":      {[]string{"status", "a1"}, `status: takes no argument "a1"; usage: gendac status [flags]`},
 		"no group":                  {[]string{"switchover"}, `switchover: missing GROUP; usage: gendac switchover GROUP [flags]`},

@@ -20,6 +20,9 @@ Without -f the member fetches the specification from the members of --join, from
 those of its last run. If none answers, it uses its stored copy. Once it has joined, it follows the specification of the
 cluster.
 
+Members prove to each other that they have the cluster's secret, from $GENDAC_SECRET or --secret-file. Make one with
+"head -c 24 /dev/urandom | base64". Without a secret or certificates a member runs only on loopback, for its own user and root.
+
 The member keeps its state (the dictionary and the epochs of all groups) in a directory: --data, else CLUSTER/MEMBER below
 $STATE_DIRECTORY, which systemd sets, else gendac/CLUSTER/MEMBER below $XDG_STATE_HOME, else below ~/.local/state. With --memory
 it keeps nothing.
@@ -29,7 +32,7 @@ that user and root may use it. A second member of the same user needs an --admin
 
 On SIGINT or SIGTERM the member stops its applications, and then leaves the cluster. With --memory it first waits until the
 others have all state; if that takes too long, it logs why and keeps running. A second signal ends it at once. It reloads
-its certificate files when they change, and on SIGHUP.`,
+its secret file and its certificate files when they change, and on SIGHUP.`,
 		Example: "  gendac node -f cluster.yaml --name a1\n" +
 			"  gendac node -f cluster.yaml --name a1 --discovery consul --bind 10.0.0.1:7100\n" +
 			"  gendac node --cluster demo --join 10.0.0.1:7100,10.0.0.2:7100 --name b1\n" +

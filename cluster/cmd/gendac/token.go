@@ -17,8 +17,9 @@ func tokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
 		Short: "Make and revoke tokens for the admin API",
-		Long: `token manages tokens for the admin API. A caller on another machine needs a token or a certificate. With
-"gendac node --admin-tokens", callers on loopback need one too. gendac reads its own token from $GENDAC_TOKEN.`,
+		Long: `token manages tokens for the admin API. A caller on another machine needs a token, a certificate or the cluster's secret.
+On loopback, all users but the member's and root need a token, and with "gendac node --admin-tokens" these too. gendac
+reads its own token from $GENDAC_TOKEN.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

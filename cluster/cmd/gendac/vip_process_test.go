@@ -50,7 +50,7 @@ func (s *segment) start(t *testing.T, names ...string) {
 		argv := s.Command(name, "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", filepath.Join(s.dir, "gendac"),
 			"node", "-f", s.file, "--name", name, "--admin", socket, "--memory", "--guard", filepath.Join(s.dir, "guard"))
 		cmd := exec.Command(argv[0], argv[1:]...)
-		cmd.Dir = s.dir
+		cmd.Dir, cmd.Env = s.dir, append(cmd.Environ(), rig.SecretVariable)
 		s.running[name] = &noderig.Member{Process: rig.Start(t, cmd), Admin: socket}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/assembly/admission"
 	"github.com/gendac/gendac/cluster/internal/assembly/bootstrap"
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/member"
 )
 
@@ -64,6 +65,9 @@ func (n *Member) petition(ctx context.Context) admission.Answer {
 			}
 			switch {
 			case errs[i] != nil:
+				if errors.Is(errs[i], keyring.ErrUntrusted) {
+					facts.Refusal = errs[i].Error()
+				}
 				if listed := slices.IndexFunc(found, func(m member.Member) bool { return m.Addr == contacts[i].Addr }); listed >= 0 {
 					facts.Listed = found[listed].Name + " at " + contacts[i].Addr
 				}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/bench/rig/netnstest"
 	"github.com/gendac/gendac/cluster/admin"
 )
 
@@ -34,6 +35,8 @@ type cluster struct {
 	started []*rig.Process
 	// programs has, by release, what runs a member in place of "gendac node".
 	programs map[string]string
+	flags    map[string][]string // further ones, by member
+	network  *netnstest.Network  // nil: loopback
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -54,6 +57,9 @@ func (c *cluster) start(release string, members ...string) {
 			line = []string{gendac(c.t, release), "node"}
 		}
 		line = append(line, "-f", "cluster.yaml", "--name", name, "--data", name, "--admin", c.admin[name])
+		if line = append(line, c.flags[name]...); c.network != nil {
+			line = c.network.Command(name, line...)
+		}
 		p := rig.Start(c.t, command(c.t, c.dir, line[0], line[1:]...))
 		c.running[name], c.release[name], c.started = p, release, append(c.started, p)
 	}

@@ -55,7 +55,11 @@ func TestTheLatestReleaseRollsForwardAndBack(t *testing.T) {
 
 func rollingFile(t *testing.T, moreApplications, moreGroups string) string {
 	t.Helper()
-	return fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", rig.Addr(t), rig.Addr(t), rig.Addr(t)) +
+	return fileAt(func(string) string { return rig.Addr(t) }, moreApplications, moreGroups)
+}
+
+func fileAt(addr func(member string) string, moreApplications, moreGroups string) string {
+	return fmt.Sprintf("cluster: rolling\nmembers: {a: {addr: %q}, b: {addr: %q}, c: {addr: %q}}\n", addr("a"), addr("b"), addr("c")) +
 		"timing: {election: 1s, lease: 3s, start_after: 3600ms}" + application + moreApplications +
 		"groups: [{name: pair, run: [service], standby: 1}" + moreGroups + "]\n"
 }

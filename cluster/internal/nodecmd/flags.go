@@ -27,6 +27,8 @@ type nodeFlags struct {
 	consul                      consulFlags
 	ignored                     string // see ignoredConsulFlag
 	tls                         tlsFlags
+	secretFile                  string
+	trustNetwork                bool
 	telemetry                   telemetryFlags
 	data                        string
 	memory, unguarded, witness  bool
@@ -92,8 +94,8 @@ func (f *nodeFlags) register(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.adminHosts, "admin-host", nil, "HOST:PORT that the admin API also answers to, as of a forwarded port")
 	flags.StringVar(&f.adminGroup, "admin-group", "", "group that may use the socket of --admin unix:PATH, too")
 	flags.StringToStringVar(&f.adminAccess, "admin-access", nil, "GROUP=ACCESS: what a group may do by that socket, as caller, viewer, operator or admin")
-	flags.BoolVar(&f.adminTokens, "admin-tokens", false, "ask callers on a loopback address for a token; \"gendac token\" makes them")
-	flags.StringVar(&f.adminTLS.cert, "admin-cert", "", "file with the certificate of the admin API (if not loopback, default: the files of --tls)")
+	flags.BoolVar(&f.adminTokens, "admin-tokens", false, "ask all callers on a loopback address for a token, not only other users; \"gendac token\" makes them")
+	flags.StringVar(&f.adminTLS.cert, "admin-cert", "", "file with the certificate of the admin API (if not loopback; default: as for the members)")
 	flags.StringVar(&f.adminTLS.key, "admin-key", "", "file with the key of that certificate")
 	flags.StringVar(&f.adminTLS.ca, "admin-ca", "", "file with the authority of its users' certificates; without one they need tokens")
 	flags.StringVar(&f.discovery, "discovery", "static", "how members find each other: static (addr in the specification) or consul")
@@ -106,7 +108,9 @@ func (f *nodeFlags) register(cmd *cobra.Command) {
 	flags.BoolVar(&f.unguarded, "no-member-guard", false, "run without a guard: after a kill, safe units wait for the lease to expire")
 	flags.BoolVar(&f.witness, "witness", false, "start only if the specification makes this member a witness")
 	f.pod.register(cmd)
-	flags.StringVar(&f.tls.cert, "tls-cert", "", "file with this member's certificate; with all three, members prove who they are")
+	flags.StringVar(&f.secretFile, "secret-file", "", "file with the secret that all members share (default: $GENDAC_SECRET); needed beyond loopback")
+	flags.BoolVar(&f.trustNetwork, "trust-network", false, "run without a secret or certificates: whoever reaches --bind is an admin of the cluster")
+	flags.StringVar(&f.tls.cert, "tls-cert", "", "file with this member's certificate; all three take the place of a secret")
 	flags.StringVar(&f.tls.key, "tls-key", "", "file with the key of the certificate")
 	flags.StringVar(&f.tls.ca, "tls-ca", "", "file with the authority that signs all members' certificates")
 	f.telemetry.register(cmd)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -52,7 +53,7 @@ func buildOf(ctx context.Context, program string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, buildWithin)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, guardWord, buildWord)
-	cmd.WaitDelay = time.Second
+	cmd.WaitDelay, cmd.Env = time.Second, keyring.WithoutSecret()
 	out, err := cmd.Output()
 	switch {
 	case cmd.ProcessState == nil || ctx.Err() != nil:

@@ -16,7 +16,7 @@ type flagSection struct {
 
 var nodeSections = []flagSection{
 	{"Flags", nil},
-	{"Network flags", []string{"bind", "advertise", "join", "discovery", "tls-"}},
+	{"Network flags", []string{"bind", "advertise", "join", "discovery", "secret", "trust", "tls-"}},
 	{"Admin API flags", []string{"admin"}},
 	{"Consul flags", []string{"consul"}},
 	{"Load balancer and Kubernetes flags", []string{"agent-check", "pod"}},

@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"os"
 
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 )
@@ -10,7 +11,7 @@ import (
 // tlsFlags are the files of one certificate.
 type tlsFlags struct{ cert, key, ca string }
 
-// certificates has both certificates of a member: that of its links, and that of its admin API. It checks the addresses of that.
+// certificates has the secret and both certificates of a member: that of its links, and that of its admin API. It checks the addresses of that.
 func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 	if cfg.TLS, err = f.tls.files("tls", "--tls-cert, --tls-key and --tls-ca"); err != nil {
 		return err
@@ -21,9 +22,14 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 	if cfg.AdminTLS, err = f.adminTLS.files("admin", "--admin-cert and --admin-key"); err != nil {
 		return err
 	}
+	if f.secretFile != "" && cfg.TLS != nil {
+		return usage("node: --secret-file %q and --tls-cert: give one of the two", f.secretFile)
+	}
+	cfg.SecretFile, cfg.TrustNetwork = f.secretFile, f.trustNetwork
+	hasSecret := f.secretFile != "" || os.Getenv(keyring.SecretVariable) != ""
 	far := false
 	for _, addr := range f.admin {
-		if err := adminserver.CheckAddr(addr, cfg.AdminTLS != nil || cfg.TLS != nil); err != nil {
+		if err := adminserver.CheckAddr(addr, hasSecret || cfg.AdminTLS != nil || cfg.TLS != nil); err != nil {
 			return usage("node: --admin: %w", err)
 		}
 		far = far || !adminserver.IsLocal(addr)

@@ -1,4 +1,6 @@
-# Two members and a witness on one machine, to try gendac out: docker compose up --wait
+# Two members and a witness on one machine, to try gendac out:
+#   (umask 077; echo GENDAC_SECRET=$(head -c 24 /dev/urandom | base64) > .env)
+#   docker compose up --wait
 name: gendac
 
 # Do not add "init: true": that init ends with the member, and the guards die with it. gendac is its own init.
@@ -8,6 +10,8 @@ x-member: &member
   restart: unless-stopped
   stop_grace_period: 90s
   cap_drop: [ALL]
+  environment:
+    GENDAC_SECRET: ${GENDAC_SECRET:?see the first lines of compose.yaml}
   healthcheck:
     test: [CMD, gendac, ready]
     interval: 5s

@@ -1,8 +1,10 @@
 # Three servers keep the state and vote. The workers come and go: scale their Deployment as you like, also to zero.
 # It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
 #   kubectl create secret generic gendac-consul --from-literal=token=TOKEN
-# Name your registry in "image", then: kubectl apply -f deployment.yaml
-# For TLS between the members, save the specification below as cluster.yaml, and instead:
+# Name your registry in "image", then:
+#   kubectl create secret generic gendac-secret --from-literal=secret=$(head -c 24 /dev/urandom | base64)
+#   kubectl apply -f deployment.yaml
+# For certificates, so that a worker cannot speak for a server, save the specification below as cluster.yaml, and instead:
 #   gendac init demo -f cluster.yaml
 #   for type in server worker; do kubectl create secret generic gendac-$type --from-file=demo/types/$type; done
 #   sed 's/#tls //' deployment.yaml | kubectl apply -f -
@@ -23,7 +25,7 @@ data:
     groups:
       - {name: events, types: [worker], pair: {active: [events]}}
 ---
-# Without TLS the leader admits whoever reaches port 7100.
+# Only members need to reach port 7100.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: gendac-workers}
@@ -81,6 +83,7 @@ spec:
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
+            - {name: GENDAC_SECRET, valueFrom: {secretKeyRef: {name: gendac-secret, key: secret, optional: true}}} # certificates can take its place
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
@@ -158,6 +161,7 @@ spec:
             - --discovery=consul
             - --consul=$(HOST_IP):8500
           env:
+            - {name: GENDAC_SECRET, valueFrom: {secretKeyRef: {name: gendac-secret, key: secret, optional: true}}} # certificates can take its place
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}

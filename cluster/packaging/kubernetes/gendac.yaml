@@ -1,5 +1,7 @@
-# Three members. Name your registry in "image", then: kubectl apply -f gendac.yaml
-# For TLS between the members, save the specification below as cluster.yaml, and instead:
+# Three members. Name your registry in "image", then:
+#   kubectl create secret generic gendac-secret --from-literal=secret=$(head -c 24 /dev/urandom | base64)
+#   kubectl apply -f gendac.yaml
+# For a certificate of its own for each member, save the specification below as cluster.yaml, and instead:
 #   gendac init demo -f cluster.yaml
 #   kubectl create secret generic gendac-tls $(for m in gendac-0 gendac-1 gendac-2; do for f in cert key ca; do echo --from-file=$m-$f.pem=demo/members/$m/$f.pem; done; done)
 #   sed 's/#tls //' gendac.yaml | kubectl apply -f -
@@ -37,7 +39,7 @@ spec:
   selector: {app: gendac, role: active}
   ports: [{name: application, port: 8080}]
 ---
-# Without TLS a member trusts whoever reaches port 7100.
+# Only members need to reach port 7100.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: gendac}
@@ -112,6 +114,7 @@ spec:
             - --pod-label=role=events
             - --pod-peers=gendac-0,gendac-1,gendac-2
           env:
+            - {name: GENDAC_SECRET, valueFrom: {secretKeyRef: {name: gendac-secret, key: secret, optional: true}}} # certificates can take its place
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
           ports: [{name: members, containerPort: 7100}, {name: metrics, containerPort: 9464}, {name: application, containerPort: 8080}]

@@ -1,4 +1,4 @@
-# deployment.yaml for a Go program with program.Main, with TLS between the members. Read the first lines of that file for Consul.
+# deployment.yaml for a Go program with program.Main, with certificates in place of the secret. Read the first lines of that file for Consul.
 # The image has your program as its entry point, and gendac on its PATH for the probes. Save the specification below as cluster.yaml, then:
 #   gendac init bank -f cluster.yaml
 #   for type in server worker; do kubectl create secret generic bank-$type --from-file=bank/types/$type; done

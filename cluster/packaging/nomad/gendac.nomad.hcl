@@ -1,4 +1,5 @@
 # One member on each Nomad client that has meta.gendac_member and the host volume "gendac".
+# Give the members a secret: nomad var put nomad/jobs/gendac secret=$(head -c 24 /dev/urandom | base64)
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION gendac.nomad.hcl
 # Nomad replaces a member even while another one is down. So update the job only in this way:
 #   sh update.sh gendac -var image=REGISTRY/gendac:VERSION gendac.nomad.hcl
@@ -6,7 +7,7 @@ variable "image" {
   default = "gendac:dev"
 }
 
-# For TLS, run "gendac init demo -f cluster.yaml", copy demo/members/NAME/*.pem into tls/ of each host volume, and give -var tls=true.
+# For certificates in place of the secret, run "gendac init demo -f cluster.yaml", copy demo/members/NAME/*.pem into tls/ of each host volume, and give -var tls=true.
 variable "tls" {
   default = false
 }
@@ -14,6 +15,10 @@ variable "tls" {
 locals {
   tls_files = var.tls ? ["cert", "key", "ca"] : []
   tls_args  = [for name in local.tls_files : "--tls-${name}=/var/lib/gendac/tls/${name}.pem"]
+
+  secret = <<-EOT
+    {{ if nomadVarExists "nomad/jobs/gendac" }}{{ with nomadVar "nomad/jobs/gendac" }}{{ range $key, $value := . }}{{ if eq $key "secret" }}GENDAC_SECRET={{ $value }}{{ end }}{{ end }}{{ end }}{{ end }}
+  EOT
 }
 
 job "gendac" {
@@ -89,6 +94,13 @@ job "gendac" {
       template {
         data        = file("cluster.yaml")
         destination = "local/cluster.yaml"
+      }
+
+      template {
+        data        = local.secret
+        destination = "secrets/gendac.env"
+        env         = true
+        change_mode = "noop" # a restart would stop all members together
       }
 
       resources {

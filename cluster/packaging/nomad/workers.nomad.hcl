@@ -1,6 +1,7 @@
 # Three servers keep the state and vote, on clients with the host volume "gendac". Scale the group "worker" as you like, also to zero.
-# It needs a Consul agent on each Nomad client. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
-#   nomad var put nomad/jobs/gendac-workers consul_token=TOKEN
+# It needs a Consul agent on each Nomad client. Give the members a secret, and if Consul has ACLs, a token with the rights of docs/operate/operating.md.
+# A later "put" must repeat the secret, because it replaces both:
+#   nomad var put nomad/jobs/gendac-workers secret=$(head -c 24 /dev/urandom | base64) consul_token=TOKEN
 # For a Go program with program.Main, leave "node" out of the args, and give each group of workers.yaml "types: [worker]".
 # In this directory: nomad job run -var image=REGISTRY/gendac:VERSION workers.nomad.hcl
 # Nomad replaces a server even while another one is down. So update the job only with the script: the servers first, and then the workers.
@@ -15,7 +16,7 @@ variable "server_image" {
   default = ""
 }
 
-# For TLS, run "gendac init demo -f workers.yaml", give -var tls=true, and before that, in demo/types/TYPE for server and worker:
+# For certificates in place of the secret, run "gendac init demo -f workers.yaml", give -var tls=true, and before that, in demo/types/TYPE for server and worker:
 #   nomad var put nomad/jobs/gendac-workers/TYPE cert=@cert.pem key=@key.pem ca=@ca.pem
 variable "tls" {
   default = false
@@ -26,7 +27,11 @@ locals {
   tls_args  = [for name in local.tls_files : "--tls-${name}=/secrets/${name}.pem"]
 
   consul_token = <<-EOT
-    {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}{{ .consul_token }}{{ end }}{{ else }}anonymous{{ end }}
+    {{ $token := "anonymous" }}{{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}{{ range $key, $value := . }}{{ if eq $key "consul_token" }}{{ $token = $value }}{{ end }}{{ end }}{{ end }}{{ end }}{{ $token }}
+  EOT
+
+  secret = <<-EOT
+    {{ if nomadVarExists "nomad/jobs/gendac-workers" }}{{ with nomadVar "nomad/jobs/gendac-workers" }}{{ range $key, $value := . }}{{ if eq $key "secret" }}GENDAC_SECRET={{ $value }}{{ end }}{{ end }}{{ end }}{{ end }}
   EOT
 }
 
@@ -59,7 +64,7 @@ job "gendac-workers" {
       source = "gendac"
     }
 
-    # The members listen on the hosts' network. Without TLS the leader admits whoever reaches them.
+    # The members listen on the hosts' network.
     network {
       port "members" {}
       port "admin" {}
@@ -106,6 +111,13 @@ job "gendac-workers" {
         change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
       }
 
+      template {
+        data        = local.secret
+        destination = "secrets/gendac.env"
+        env         = true
+        change_mode = "noop" # a restart would stop all members together
+      }
+
       dynamic "template" {
         for_each = local.tls_files
         content {
@@ -129,7 +141,7 @@ job "gendac-workers" {
       attribute = "${node.unique.id}"
     }
 
-    # The members listen on the hosts' network. Without TLS the leader admits whoever reaches them.
+    # The members listen on the hosts' network.
     network {
       port "members" {}
       port "admin" {}
@@ -169,6 +181,13 @@ job "gendac-workers" {
         data        = local.consul_token
         destination = "secrets/consul-token"
         change_mode = "noop" # the member reads the file for each request; a restart would stop all members together
+      }
+
+      template {
+        data        = local.secret
+        destination = "secrets/gendac.env"
+        env         = true
+        change_mode = "noop" # a restart would stop all members together
       }
 
       dynamic "template" {

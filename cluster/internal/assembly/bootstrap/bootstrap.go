@@ -48,6 +48,7 @@ type Facts struct {
 	Arbiter    bool   // it has one
 	Discovery  bool   // works
 	Cluster    bool   // a member of a cluster has answered
+	Refusal    string // why a process does not trust this one, or this one not that
 	Listed     string // a process that discovery lists and that has not answered
 	Join       string // an address of Join that has not answered
 	Rival      string // the address of another process that an operator has told to found
@@ -132,6 +133,8 @@ func obstacle(f Facts) (reason string, blocked bool) {
 	switch {
 	case f.Cluster:
 		return "", true
+	case f.Refusal != "":
+		return f.Refusal, true
 	case f.Elder != "":
 		return "there may be no cluster yet: the process at " + f.Elder + " listens for members before it bootstraps one", true
 	case f.Listed != "":

@@ -40,6 +40,7 @@ func TestWhenAProcessFounds(t *testing.T) {
 		"a first start":                  {until(0, Won, nil), 4},
 		"discovery comes late":           {until(10, Won, func(f *Facts) { f.Discovery = false }), 14},
 		"a listed process is silent":     {until(10, Won, func(f *Facts) { f.Listed = "w1" }), 14},
+		"a process has another secret":   {until(ever, Won, func(f *Facts) { f.Refusal, f.Bootstrap = "no", true }), -1},
 		"a cluster has answered":         {until(10, Won, func(f *Facts) { f.Cluster = true }), 18},
 		"the claim of another vanishes":  {until(10, Refused, func(*Facts) {}), 14},
 		"the arbiter has failed":         {until(5, Failed, func(*Facts) {}), 9},

@@ -41,6 +41,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -65,8 +66,10 @@ type Config struct {
 	Cluster string
 	Secret  string        // of the seal in its hellos
 	TLS     *remoting.TLS // the files by which it proves who it is
-	Within  time.Duration // how long after the end of the member anybody still waits for that
-	Logger  *slog.Logger  `json:"-"`
+	// ClusterSecret does that without TLS. It reaches the guard through its pipe, and not its environment.
+	ClusterSecret keyring.Secret `json:",omitzero"`
+	Within        time.Duration  // how long after the end of the member anybody still waits for that
+	Logger        *slog.Logger   `json:"-"`
 	// Program is the executable of the guard: any that imports the same version of this package, such as gendac. Empty: this program.
 	Program string `json:"-"`
 	// StateDir is osproc.Config.StateDir of the member's commands. Empty: the guard tells nobody of services that outlive them.

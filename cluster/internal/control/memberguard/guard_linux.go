@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/gendac/gendac/actors/plumbing/procguard"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 )
 
 const (
@@ -99,7 +100,7 @@ func (g *Guard) spawn() (*exec.Cmd, error) {
 	defer in.Close()
 	cmd := exec.Command(cmp.Or(g.cfg.Program, "/proc/self/exe"))
 	cmd.Args, cmd.Stdin, cmd.ExtraFiles = []string{title}, in, []*os.File{g.alive, ledger}
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=2")
+	cmd.Env = append(keyring.WithoutSecret(), "GOMAXPROCS=2")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a signal to the member's group is not for the guard
 	if err := cmd.Start(); err != nil {
 		out.Close()

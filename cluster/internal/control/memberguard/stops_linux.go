@@ -262,5 +262,5 @@ func (c *contacts) ask(ctx context.Context, stop procguard.PendingStop, failure 
 
 // asker reads the files of the member's certificate each time, because they change.
 func (c Config) asker() (*remoting.Asker, error) {
-	return remoting.NewAsker(remoting.Config{Name: c.Self.Name, Cluster: c.Cluster, TLS: c.TLS})
+	return remoting.NewAsker(remoting.Config{Name: c.Self.Name, Cluster: c.Cluster, TLS: c.TLS, Secret: c.ClusterSecret})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/member"
 )
@@ -164,7 +165,8 @@ func (s *search) ask(ctx context.Context, addr string) word {
 	if err == nil {
 		o, err = readReply(answer, from, s.Cluster, s.seeks())
 	}
-	lasts := errors.Is(err, remoting.ErrOtherCluster) || errors.Is(err, remoting.ErrForbidden) || errors.Is(err, ErrRefused)
+	refusals := []error{remoting.ErrOtherCluster, remoting.ErrForbidden, keyring.ErrUntrusted, ErrRefused}
+	lasts := slices.ContainsFunc(refusals, func(refusal error) bool { return errors.Is(err, refusal) })
 	return word{addr, o, err, lasts}
 }
 

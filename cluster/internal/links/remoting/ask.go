@@ -157,10 +157,10 @@ type Asker struct {
 	names *resolver
 }
 
-// NewAsker returns one that asks in the name of cfg.Name, a member of cfg.Cluster, with the certificate of cfg.TLS. Of the rest it reads
-// only OpenType; without that it takes an answer with the certificate of an open type under any name. The error is a *ConfigError.
+// NewAsker returns one that asks in the name of cfg.Name, a member of cfg.Cluster, with cfg.TLS or cfg.Secret. Of the rest it reads
+// only OwnUser and OpenType; without the latter it takes an answer with the certificate of an open type under any name.
 func NewAsker(cfg Config) (*Asker, error) {
-	ring, err := openKeysAs(cfg.TLS, cfg.Name, func(string) bool { return true })
+	ring, err := cfg.keysAs(func(string) bool { return true })
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,8 @@ func NewAsker(cfg Config) (*Asker, error) {
 }
 
 // Ask puts a question of a kind to the member at addr, once, and returns its name and its answer. What the question is about has at most
-// MaxAbout bytes. ctx bounds it. With TLS, the certificate at addr speaks for that name. Errors: ErrNoAnswer, ErrOtherCluster, ErrForbidden.
+// MaxAbout bytes. ctx bounds it. With TLS, the certificate at addr speaks for that name. Errors: ErrNoAnswer, ErrOtherCluster, ErrForbidden,
+// keyring.ErrUntrusted.
 func (a *Asker) Ask(ctx context.Context, addr, kind string, about []byte) (from string, answer []byte, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -185,7 +186,8 @@ func (a *Asker) Ask(ctx context.Context, addr, kind string, about []byte) (from 
 		}
 		return conn, err
 	}
-	conn, err := grpc.NewClient("passthrough:///"+addr, dialOptions(porterOf(a.ring, ""), dial)...)
+	creds := a.cfg.porter(a.ring, func(_ net.Conn, why error) { refused.Store(&why) })
+	conn, err := grpc.NewClient("passthrough:///"+addr, dialOptions(creds, dial)...)
 	if err != nil {
 		return "", nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, addr, err)
 	}
@@ -193,6 +195,9 @@ func (a *Asker) Ask(ctx context.Context, addr, kind string, about []byte) (from 
 	from, answer, err = a.converse(ctx, conn, &process.Envelope{Version: process.EnvelopeVersion, Kind: kind, From: a.cfg.Name, Body: questionBody{a.cfg.Cluster, about}.encode()})
 	if why := refused.Load(); err != nil && why != nil {
 		err = *why
+	}
+	if errors.Is(err, keyring.ErrUntrusted) {
+		return "", nil, fmt.Errorf("%s: %w", addr, err)
 	}
 	if err != nil {
 		return "", nil, reasonAt(addr, cmp.Or(ctx.Err(), err))
@@ -234,7 +239,7 @@ func (a *Asker) converse(ctx context.Context, conn *grpc.ClientConn, question *p
 
 // trusts returns an error if the other end of a connection has to show a certificate and has shown none for the member of that name.
 func (a *Asker) trusts(ctx context.Context, name string) error {
-	if a.ring == nil {
+	if a.ring == nil || a.ring.IsDerived() {
 		return nil
 	}
 	names := []string{}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 )
 
@@ -92,7 +93,7 @@ func TestAQuestionIsAsTrustworthyAsItsCertificate(t *testing.T) {
 		want error
 	}{
 		"its own certificate":    {asker(t, Config{Name: "new", Cluster: "test", TLS: ca.Issue(t, "new")}), nil},
-		"no certificate":         {asker(t, Config{Name: "new", Cluster: "test"}), ErrNoAnswer},
+		"no certificate":         {asker(t, Config{Name: "new", Cluster: "test"}), keyring.ErrUntrusted},
 		"of another authority":   {asker(t, Config{Name: "new", Cluster: "test", TLS: keyringtest.New(t).Issue(t, "new")}), ErrNoAnswer},
 		"that of another member": {liar, ErrForbidden},
 	} {

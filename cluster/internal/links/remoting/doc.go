@@ -31,13 +31,14 @@
 // on one stream, and it ends after 10 s. The number of such connections is bounded for each address and in all. A hello ends no
 // session and takes no name before its sender has shown, by repeating the session of our own hello, that it receives what is sent
 // to its address. Only an answer to a hello that went where discovery says that the peer is can be a refusal or the word that
-// another process has our name. With TLS, a connection speaks for the members that its certificate names (keyring.go).
+// another process has our name. With certificates, a connection speaks for the members that its own names (keyring.go). With a
+// secret it speaks for any. Both ends learn why a connection is refused (refusal.go).
 //
 // A process that has no link, because it does not know the cluster yet, can put a question to a member (ask.go): one envelope, answered in
 // pieces on the same connection, which stays a stranger's. It makes no link, and takes no name from the process that has it.
 //
 // Not promised: a message accepted by Send may be lost, even without a LinkDown if only a connection was replaced, so
 // requests need deadlines. A silent peer is noticed after up to 13 s, by keepalive; send heartbeats if you need to know
-// earlier. Without TLS the network is trusted: a process that can reach the port and knows a member's incarnation can
-// speak in its name.
+// earlier. Without certificates, a secret or Config.OwnUser the network is trusted: any process that reaches the port
+// can speak in a member's name.
 package remoting

@@ -54,10 +54,17 @@ func openKeysAs(files *TLS, name string, ownType func(string) bool) (*keyring.Ri
 }
 
 func (c Config) ownKeys() (*keyring.Ring, error) {
-	return openKeysAs(c.TLS, c.Name, func(openType string) bool { return openType == c.Type })
+	return c.keysAs(func(openType string) bool { return openType == c.Type })
 }
 
-// CheckTLS returns the *ConfigError with which Start would refuse the files of TLS for a member of this Name and Type.
+func (c Config) keysAs(ownType func(string) bool) (*keyring.Ring, error) {
+	if c.TLS == nil && c.Secret.IsGiven() {
+		return keyring.OpenSecret(c.Secret, c.Cluster)
+	}
+	return openKeysAs(c.TLS, c.Name, ownType)
+}
+
+// CheckTLS returns the error with which Start would refuse TLS or Secret for a member of this Name and Type.
 func (c Config) CheckTLS() error {
 	_, err := c.ownKeys()
 	return err
@@ -84,22 +91,25 @@ func tlsConfig(ring *keyring.Ring) *tls.Config {
 type identity struct {
 	credentials.AuthInfo
 	conn  *caller
-	names []string // nil without TLS
+	names []string // nil: any, without TLS or with a secret
 }
 
 // porter are the transport credentials of one direction. They take the files as they are when a connection is made.
 type porter struct {
 	credentials.TransportCredentials
 	ring     *keyring.Ring
+	ownUser  bool                     // see Config.OwnUser
+	refused  func(net.Conn, error)    // is told why either end has refused the other
 	peer     string                   // the member that is dialled; empty: any
 	openType func(name string) string // see Config.OpenType
 }
 
-func porterOf(ring *keyring.Ring, peer string) porter {
-	if ring == nil {
-		return porter{insecure.NewCredentials(), nil, peer, nil}
+func (c Config) porter(ring *keyring.Ring, refused func(net.Conn, error)) porter {
+	p := porter{TransportCredentials: insecure.NewCredentials(), ring: ring, ownUser: c.OwnUser, refused: refused}
+	if ring != nil {
+		p.TransportCredentials = credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13})
 	}
-	return porter{credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13}), ring, peer, nil}
+	return p
 }
 
 // Clone returns p, which is never changed.
@@ -111,6 +121,9 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 		if err := c.awaitFirstByte(); err != nil {
 			return nil, nil, err
 		}
+		if err := p.screen(c); err != nil {
+			return nil, nil, err
+		}
 	}
 	of := p.TransportCredentials
 	if p.ring != nil {
@@ -118,11 +131,12 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 	}
 	conn, info, err := of.ServerHandshake(raw)
 	if err != nil {
+		p.noteHandshake(raw, err)
 		return nil, nil, err
 	}
 	who := identity{AuthInfo: info}
 	who.conn, _ = raw.(*caller)
-	if secured, is := info.(credentials.TLSInfo); is {
+	if secured, is := info.(credentials.TLSInfo); is && !p.ring.IsDerived() {
 		who.names = subjectsOf(secured.State.PeerCertificates[0])
 	}
 	return conn, who, nil
@@ -130,21 +144,40 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 
 // ClientHandshake checks that the dialled member answers.
 func (p porter) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	raw = &heeding{Conn: raw, porter: p}
 	if p.ring == nil {
 		return p.TransportCredentials.ClientHandshake(ctx, authority, raw)
 	}
 	cfg := tlsConfig(p.ring)
 	cfg.InsecureSkipVerify = true // Go would look for the address in the certificate; we look for the member's name
 	cfg.VerifyConnection = func(s tls.ConnectionState) error {
-		if _, err := keyring.Verify(cfg.ClientCAs, s.PeerCertificates, x509.ExtKeyUsageServerAuth); err != nil {
+		_, err := keyring.Verify(cfg.ClientCAs, s.PeerCertificates, x509.ExtKeyUsageServerAuth)
+		ours, theirs := keyring.ClusterOf(cfg.Certificates[0].Leaf), keyring.ClusterOf(s.PeerCertificates[0])
+		switch names := subjectsOf(s.PeerCertificates[0]); {
+		case err != nil && (ours != "" || theirs != ""):
+			err = wrongSecret(ours, theirs)
+			p.refused(raw, err)
+			return err
+		case err != nil:
 			return fmt.Errorf("tls: the certificate at this address: %w", err)
-		}
-		if names := subjectsOf(s.PeerCertificates[0]); p.peer != "" && !speaksFor(names, p.peer, p.openType) {
+		case !p.ring.IsDerived() && p.peer != "" && !speaksFor(names, p.peer, p.openType):
 			return fmt.Errorf("tls: the certificate at this address names %s, not member %q", quoted(names), p.peer)
 		}
 		return nil
 	}
 	return credentials.NewTLS(cfg).ClientHandshake(ctx, authority, raw)
+}
+
+// wrongSecret takes the clusters that two certificates claim, at least one of which was derived from a secret.
+func wrongSecret(ours, theirs string) error {
+	switch {
+	case ours == "":
+		return untrusted("it has a secret, and this member has certificates")
+	case theirs == "" || theirs == ours:
+		return errOtherSecret
+	default:
+		return fmt.Errorf("%w: %w: this is cluster %s, not %s", keyring.ErrUntrusted, ErrOtherCluster, clipName(theirs), clipName(ours))
+	}
 }
 
 func quoted(names []string) string {

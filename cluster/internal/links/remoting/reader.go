@@ -26,7 +26,7 @@ type inbound struct {
 	id     uint64   // rises with each connection
 	addr   string   // what the peer says its address is
 	conn   *caller  // nil in tests without a connection
-	speaks []string // the names that the peer's certificate lets it use; nil without TLS: any
+	speaks []string // the names that the peer's certificate lets it use; nil without certificates: any
 
 	control  bool          // its first envelope was kindControl; set before the shell sees it
 	admitted chan struct{} // gets a token when a link begins to read it

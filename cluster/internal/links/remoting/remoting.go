@@ -71,7 +71,11 @@ type Config struct {
 	Incarnation uint64 // of this process; 0: process.Incarnation of the system
 	Bind        string // host:port to listen on; port 0 picks one; "": 127.0.0.1:0
 	Advertise   string // host:port under which peers reach it; "": what Bind became
-	TLS         *TLS   // nil: plain TCP, for trusted networks only
+	TLS         *TLS   // certificates from files
+	// Secret gives certificates if TLS is nil. Without either, the connections are plain TCP.
+	Secret keyring.Secret
+	// OwnUser restricts plain TCP to the processes of this user and of root, on this machine.
+	OwnUser bool
 	// Seal is SealOf the secret that a guard of this process tells the peers when nothing of the process runs any more: see
 	// Asker.TellEnded. Empty: there is none.
 	Seal string
@@ -178,8 +182,9 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 		cfg: cfg, log: cfg.Logger, ring: ring, system: system, handlers: map[string]func(model.Member, []byte){},
 		answers: map[string]AnswerFunc{}, forApplicants: map[string]bool{},
 		asked:  make(chan struct{}, maxQuestions),
-		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}), server: grpc.NewServer(serverOptions(ring)...),
+		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}),
 	}
+	r.server = grpc.NewServer(serverOptions(cfg.porter(ring, r.refusedCaller))...)
 	r.admitted.Store(&admissions{})
 	r.quit, r.cancel = context.WithCancel(context.Background())
 	r.names, r.loopback = newResolver(r.quit, systemLookup), onlyLoopback(cfg, listener.Addr())
@@ -187,8 +192,8 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 		congestion: congestion{delay: process.GateOf(system).Delay},
 		system:     system.ID, self: cfg.Advertise, control: map[endpoint]*controlLane{}, current: map[endpoint]*writer{}, most: descriptors.Share(maxGreeted),
 		dial: func(peer string, control bool) []grpc.DialOption {
-			creds := porterOf(ring, peer)
-			creds.openType = cfg.OpenType
+			creds := cfg.porter(ring, r.refusedPeer)
+			creds.peer, creds.openType = peer, cfg.OpenType
 			return dialOptions(creds, func(ctx context.Context, addr string) (net.Conn, error) { return r.dialLink(ctx, addr, control) })
 		},
 		lost: func(at endpoint) { r.tell(outLost{at}) },
@@ -198,7 +203,8 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 			if msg := err.Error(); strings.Contains(msg, "tls:") || strings.Contains(msg, "handshake") {
 				level = slog.LevelWarn
 			}
-			if r.warn.allow("connect " + addr) {
+			isLogged := strings.Contains(err.Error(), keyring.ErrUntrusted.Error()) // gRPC keeps only the text
+			if !isLogged && r.warn.allow("connect "+addr) {
 				r.log.Log(context.Background(), level, "cannot connect", slog.String("addr", addr), slog.Any("err", err))
 			}
 		},
@@ -220,7 +226,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 	r.connect()
 	wire.Register(r.server, (&reader{r: r}).Receive)
 	r.server.RegisterService(&questions, r)
-	if cfg.TLS != nil {
+	if ring != nil {
 		r.work.Go(func() { ring.Watch(r.quit.Done(), cfg.poll, r.log) })
 	}
 	r.work.Go(func() {
@@ -402,7 +408,7 @@ func (r *Remoting) envelope(kind string, to uint64, body []byte) *process.Envelo
 func (r *Remoting) Reload() error {
 	changed, err := r.ring.Reload()
 	if changed {
-		r.log.Info("certificate files read again", slog.Any("until", r.ring.Keys().End))
+		r.ring.LogChange(r.log)
 	}
 	return inConfig(err)
 }

@@ -8,8 +8,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/keepalive"
-
-	"github.com/gendac/gendac/cluster/internal/links/keyring"
 )
 
 const (
@@ -27,9 +25,9 @@ const (
 
 // serverOptions and dialOptions are set on both ends alike. gRPC's defaults refuse messages over 4 MiB and notice no
 // silent peer; and a client that pings more often than its server allows is cut off.
-func serverOptions(ring *keyring.Ring) []grpc.ServerOption {
+func serverOptions(creds porter) []grpc.ServerOption {
 	return []grpc.ServerOption{
-		grpc.Creds(porterOf(ring, "")),
+		grpc.Creds(creds),
 		grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxAnswer), grpc.MaxHeaderListSize(maxHeaders),
 		grpc.ForceServerCodecV2(newCodec()),
 		grpc.InitialWindowSize(window), grpc.InitialConnWindowSize(inNetwork),

@@ -142,7 +142,7 @@ func callerOf(r *http.Request) model.Caller {
 	switch who, _ := r.Context().Value(identityKey{}).(identity); {
 	case who.name != "":
 		c.Who = who.name
-	case who.err != nil && r.TLS != nil:
+	case who.err != nil && (r.TLS != nil || guestOf(r.Context()).isStranger()):
 		c.Who = "a stranger" // all are one, so that many addresses do not displace what others have done
 	}
 	return c

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -45,6 +46,7 @@ func Diagnose(o admin.Overview, members []admin.Checkup, now time.Time) []admin.
 		found = append(found, ownAlarms(c, o)...)
 	}
 	found = append(found, differing(heard)...)
+	found = append(found, trustingTheNetwork(heard)...)
 	if !isStarved { // cpu-starved names a timing itself
 		found = append(found, tightTiming(heard)...)
 	}
@@ -171,6 +173,21 @@ func findings(c admin.Checkup, asked string, heard []admin.Checkup) (found []adm
 		}
 	}
 	return found
+}
+
+// trustingTheNetwork has one notice for all members that do.
+func trustingTheNetwork(heard []admin.Checkup) []admin.Alarm {
+	var names []string
+	for _, c := range heard {
+		if slices.ContainsFunc(c.Alarms, func(a admin.Alarm) bool { return a.Name == model.AlarmNetworkTrusted }) {
+			names = append(names, c.Member)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	who := adminwire.Short(strings.Join(names, ", "), adminwire.MaxBy)
+	return []admin.Alarm{admin.Alarm{Name: model.AlarmNetworkTrusted, Text: "whoever reaches the members' port of " + who + " is an admin of the cluster"}.Declared()}
 }
 
 // tightTiming passes on the advice of the member that needs the longest lease.

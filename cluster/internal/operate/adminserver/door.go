@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
@@ -37,12 +38,13 @@ type door struct {
 // A guest is one connection.
 type guest struct {
 	net.Conn
-	door    *door
-	peer    credentials
-	access  admin.Access // what it may do
-	refused error        // why its process may not use the API
-	busy    bool         // a request is being answered; guarded by door.mu
-	closed  sync.Once
+	door     *door
+	peer     credentials
+	access   admin.Access // what it may do
+	refused  error        // why its process may not use the API
+	stranger error        // on a loopback port: why its process needs a token
+	busy     bool         // a request is being answered; guarded by door.mu
+	closed   sync.Once
 }
 
 const fullAnswer = "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n" +
@@ -57,6 +59,9 @@ func (d *door) Accept() (net.Conn, error) {
 		}
 		g := &guest{Conn: conn, door: d}
 		g.peer, g.access, g.refused = d.rule.check(conn)
+		if _, isTCP := conn.(*net.TCPConn); isTCP && !d.tls {
+			g.stranger = localuser.Check(conn) // now, while the caller has its end open
+		}
 		leaves, ok := d.place(g)
 		if leaves != nil {
 			_ = leaves.Close()
@@ -102,6 +107,8 @@ func (g *guest) Close() error {
 	})
 	return g.Conn.Close()
 }
+
+func (g *guest) isStranger() bool { return g != nil && g.stranger != nil }
 
 func (g *guest) setBusy(busy bool) {
 	g.door.mu.Lock()
@@ -174,6 +181,9 @@ func (g gate) checkHost(r *http.Request) error {
 	}
 	tcp, hasPort := local.(*net.TCPAddr)
 	if adminwire.IsLoopback(strings.ToLower(name)) && (!hasPort || port == strconv.Itoa(tcp.Port)) {
+		return nil
+	}
+	if r.TLS != nil && g.keys.IsDerived() { // no browser accepts that certificate, and it names no host
 		return nil
 	}
 	if r.TLS != nil && g.keys != nil && (net.ParseIP(name) != nil || g.keys.Keys().Chain[0].VerifyHostname(name) == nil) {

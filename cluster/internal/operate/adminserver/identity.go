@@ -3,6 +3,7 @@ package adminserver
 import (
 	"cmp"
 	"context"
+	"crypto/subtle"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -13,16 +14,19 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 )
 
 // A gate says by what callers are known, and under which names they reach the member.
 type gate struct {
 	hosts  []string
-	tokens bool          // are wanted on a loopback address
-	keys   *keyring.Ring // nil: no TLS
-	ui     UI            // nil: no web page
-	count  counter       // nil: nobody counts
+	tokens bool // are wanted on a loopback address
+	// own is the token of the member's user, on a system that cannot name the user of a connection. Elsewhere it is empty.
+	own   string
+	keys  *keyring.Ring // nil: no TLS
+	ui    UI            // nil: no web page
+	count counter       // nil: nobody counts
 }
 
 // An identity is who sends a request, and what that allows.
@@ -54,9 +58,10 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 	if access, is := r.Context().Value(forwardedKey{}).(admin.Access); is {
 		who.access = access
 	}
+	var stranger error
 	if guest := guestOf(r.Context()); guest != nil {
 		who = granted("", guest.access)
-		who.err = guest.refused
+		who.err, stranger = guest.refused, guest.stranger
 	}
 	if who.err != nil || isProbe(r.URL.Path) {
 		return who
@@ -67,15 +72,35 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 	switch {
 	case r.TLS == nil && isTCP && !tcp.IP.IsLoopback(): // only a program with a listener of its own lets this happen
 		return identity{err: fmt.Errorf("%w: this connection has no TLS, and other machines reach it", admin.ErrCertificate)}
+	case has && g.isOwn(secret) && r.TLS == nil:
+		return who
 	case has:
 		return revocable(true, func() identity { return byToken(backend, secret) })
 	case r.TLS != nil && g.keys != nil:
 		return revocable(false, func() identity { return byCertificate(g.keys.Keys().Authorities, r.TLS) })
 	case g.tokens && (local == nil || local.Network() != "unix"):
 		return identity{err: fmt.Errorf("%w: none was given: set GENDAC_TOKEN, or the header Authorization: Bearer SECRET", admin.ErrToken)}
+	case g.own != "" && isTCP:
+		return identity{err: fmt.Errorf("%w: none was given, and this system cannot name the user of a connection: "+
+			"as the member's user, send the header \"Authorization: Bearer $(cat %s)\"", admin.ErrToken, localuser.SecretFile())}
+	case stranger != nil:
+		return identity{err: fmt.Errorf("%w: none was given, and the caller is %s: set GENDAC_TOKEN, or the header Authorization: Bearer SECRET",
+			admin.ErrToken, whoElse(stranger))}
 	default:
 		return who
 	}
+}
+
+func (g gate) isOwn(token string) bool {
+	return g.own != "" && subtle.ConstantTimeCompare([]byte(token), []byte(g.own)) == 1
+}
+
+// whoElse words an error of localuser.Check.
+func whoElse(stranger error) string {
+	if errors.Is(stranger, localuser.ErrOther) {
+		return stranger.Error()
+	}
+	return "not known to be the member's user or root (" + stranger.Error() + ")"
 }
 
 // isProbe says whether a path tells no more than whether a member is well. Balancers and supervisors have no tokens.

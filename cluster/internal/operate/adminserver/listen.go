@@ -87,7 +87,7 @@ func SocketAccess(group string, access admin.Access) Option {
 	}
 }
 
-// WantTokens requires a token from callers on a loopback address. Probes and users of a Unix socket need none.
+// WantTokens requires a token from all callers on a loopback address, also from the member's user. Probes and users of a Unix socket need none.
 func WantTokens() Option { return func(o *options) { o.tokens = true } }
 
 // Secured lets the server listen on addresses that other machines reach. It speaks TLS there, and whoever calls needs a token, or a certificate

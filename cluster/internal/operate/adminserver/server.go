@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/descriptors"
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
+	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/gdict"
@@ -97,7 +98,7 @@ func (e *AddressError) Error() string { return fmt.Sprintf("admin: address %q: %
 // Unwrap returns what the operating system said.
 func (e *AddressError) Unwrap() error { return e.Err }
 
-var errNotLocal = errors.New("other machines reach this address, and it needs TLS: give --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH")
+var errNotLocal = errors.New("other machines reach this address, and it needs TLS: give a secret, or --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH")
 
 // A Server answers one member's admin requests.
 type Server struct {
@@ -111,7 +112,7 @@ type Server struct {
 }
 
 // NewServer listens on addr and answers from then on. addr is HOST:PORT (port 0 picks a free one, see Addr), or unix:PATH, a socket that only
-// the user of this process and root may use. A host that is not a loopback address or localhost needs Secured. A used port or another
+// the user of this process and root may use. On a loopback address or localhost, other users need a token. Any other host needs Secured. A used port or another
 // unusable address is an *AddressError.
 func NewServer(addr string, backend Backend, opts ...Option) (*Server, error) {
 	s, err := Listen(addr, opts...)
@@ -148,6 +149,12 @@ func Listen(addr string, opts ...Option) (*Server, error) {
 func (s *Server) open(addr string, o options) error {
 	if err := CheckAddr(addr, o.keys != nil); err != nil {
 		return err
+	}
+	if isPort := IsLocal(addr) && !strings.HasPrefix(addr, admin.UnixPrefix); isPort && !o.tokens && !localuser.CanCheck() {
+		var err error
+		if s.gate.own, err = localuser.Secret(); err != nil {
+			return &AddressError{Addr: addr, Err: err}
+		}
 	}
 	listener, rule, err := listen(addr, o)
 	if err != nil {

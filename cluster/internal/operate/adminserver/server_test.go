@@ -153,8 +153,8 @@ func TestSwitchoverHasADeadlineAndKeepsTheName(t *testing.T) {
 
 func TestTheServerListensOnLoopbackOnly(t *testing.T) {
 	for addr, want := range map[string]string{
-		"0.0.0.0:0":      `admin: address "0.0.0.0:0": other machines reach this address, and it needs TLS: give --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`,
-		":0":             `admin: address ":0": other machines reach this address, and it needs TLS: give --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`,
+		"0.0.0.0:0":      `admin: address "0.0.0.0:0": other machines reach this address, and it needs TLS: give a secret, or --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`,
+		":0":             `admin: address ":0": other machines reach this address, and it needs TLS: give a secret, or --admin-cert and --admin-key, or use 127.0.0.1:PORT, [::1]:PORT or unix:PATH`,
 		"7400":           `admin: address "7400": not host:port`,
 		"127.0.0.1:port": `admin: address "127.0.0.1:port": lookup tcp/port: unknown port`,
 	} {
