@@ -157,7 +157,7 @@ func (r *Ring) Watch(done <-chan struct{}, every time.Duration, log *slog.Logger
 		switch {
 		case err != nil && err.Error() != failed:
 			failed = err.Error()
-			log.Warn("the "+r.source()+" cannot be used, what was read before stays in use", slog.Any("err", err))
+			log.Warn("files cannot be used, what was read before stays in use", slog.Any("err", err))
 		case err == nil:
 			failed = ""
 		}
@@ -175,11 +175,4 @@ func (r *Ring) LogChange(log *slog.Logger) {
 		return
 	}
 	log.Info("certificate files read again", slog.Any("until", r.Keys().End))
-}
-
-func (r *Ring) source() string {
-	if r.isDerived {
-		return "secret file"
-	}
-	return "certificate files"
 }
