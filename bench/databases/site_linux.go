@@ -123,7 +123,7 @@ func (s *site) spawn(machine, user, log string, argv ...string) error {
 	argv = s.network.Command(machine, as(user, argv...)...)
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = s.dir, out, out, &syscall.SysProcAttr{Setsid: true}
-	cmd.Env = append(os.Environ(), "GENDAC_SECRET=only the namespaces of this run reach its members")
+	cmd.Env = append(os.Environ(), "GENDAC_SECRET=only-the-namespaces-of-this-run-reach-its-members")
 	if err := cmd.Start(); err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ type Process struct {
 }
 
 // SecretVariable gives a member the secret that it needs beyond loopback.
-const SecretVariable = "GENDAC_SECRET=only the networks of tests have this secret"
+const SecretVariable = "GENDAC_SECRET=only-the-networks-of-tests-have-this-secret"
 
 // Self is the test binary as a command, with further variables. An init or TestMain has to look for them.
 func Self(env ...string) *exec.Cmd {

@@ -115,7 +115,7 @@ func strange(err error) string {
 	var shown *tls.CertificateVerificationError
 	switch {
 	case errors.As(err, &shown) && keyring.ClusterOf(shown.UnverifiedCertificates[0]) != "":
-		return "it has a secret: set " + keyring.SecretVariable + " to that, and none of GENDAC_ADMIN_CA, GENDAC_ADMIN_CERT and GENDAC_ADMIN_KEY"
+		return "it has a secret: set " + keyring.SecretVariable + " to that, and no GENDAC_ADMIN_CA; for callers without the secret, the member needs --admin-cert"
 	case errors.As(err, &unknown):
 		return "its certificate is signed by an authority that is not known here: set GENDAC_ADMIN_CA to the file of the right one"
 	case errors.As(err, &name):

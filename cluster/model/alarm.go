@@ -101,6 +101,7 @@ const (
 	AlarmOneVoter       = "one-voter"
 	AlarmNotRunning     = "not-running"
 	AlarmNetworkTrusted = "network-trusted"
+	AlarmTwoSecrets     = "two-secrets"
 )
 
 // An AlarmKind is what all alarms of one name have in common.
@@ -215,6 +216,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmOneVoter, Severity: Notice},
 	{Name: AlarmNotRunning, Severity: Notice},
 	{Name: AlarmNetworkTrusted, Severity: Notice, Remedy: "unless only members reach those addresses, turn a secret on: see docs/operate/security.md"},
+	{Name: AlarmTwoSecrets, Severity: Notice, Remedy: "finish the change: when all members have both, give them only the new one"},
 }
 
 // AlarmKinds returns all kinds that this release knows.

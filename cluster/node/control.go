@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
@@ -136,5 +137,5 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	if losses, err = c.body.OkToStop(ctx, member); err != nil {
 		return nil, err
 	}
-	return append(losses, c.node.restartLosses(ctx, member)...), nil
+	return slices.Concat(losses, c.node.restartLosses(ctx, member), c.node.trustLosses(ctx, member)), nil
 }

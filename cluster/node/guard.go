@@ -25,7 +25,7 @@ func (n *Node) startGuard() (seal string) {
 	}
 	secret := memberguard.NewSecret()
 	g, err := memberguard.Start(memberguard.Config{
-		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS, ClusterSecret: n.cfg.secret,
+		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
 		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram, StateDir: n.cfg.guardDir.Path,
 	})
 	if err != nil {

@@ -45,7 +45,10 @@ func (c Config) WithSpec(ctx context.Context) (Config, error) {
 	case c.Name == "":
 		return c, &Error{"Name", "", "must be given"}
 	}
-	if err := cmp.Or(c.checkJoin(), c.checkClosed()); err != nil {
+	if err := c.checkJoin(); err != nil {
+		return c, err
+	}
+	if err := c.checkClosed(); err != nil && !strings.HasPrefix(c.Bind, ":") { // Start may yet find a loopback host for that
 		return c, err
 	}
 	if err := c.keepState(); err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/memberguard"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/recorder"
@@ -152,12 +153,16 @@ func (n *Node) assemble() error {
 		return err
 	}
 	seal := n.startGuard()
-	self := n.identity()
+	self := n.cfg.identity()
 	self.Incarnation, self.Bind, self.Advertise, self.Logger = n.core.Incarnation(), n.cfg.Bind, n.cfg.Advertise, n.cfg.Logger
-	self.Known, self.Seal, self.Beside, self.OnDemand = n.core.Known, seal, n.cfg.System != nil, n.core.OnDemand()
+	self.Known, self.OpenType = n.core.Known, n.core.OpenType
+	self.Seal, self.Beside, self.OnDemand = seal, n.cfg.System != nil, n.core.OnDemand()
 	n.remoting, err = remoting.Start(n.system, self)
 	if err != nil {
 		return err
+	}
+	if ring := n.remoting.Keys(); ring.IsDerived() && n.guard != nil {
+		ring.Follow(func(k *keyring.Keys) { n.guard.SetSecret(k.Secret()) })
 	}
 	n.cfg.Logger.Info("state kept", slog.String("directory", cmp.Or(n.cfg.DataDir, "none: in memory")))
 	lease := func() time.Duration { return n.core.Specification().Spec.Timing.Lease.Std() }

@@ -159,18 +159,11 @@ func (n *Node) asker() (*remoting.Asker, error) {
 	return remoting.NewAsker(n.identity())
 }
 
-// identity is Config.identity of a member that knows who is admitted.
-func (n *Node) identity() remoting.Config {
-	self := n.cfg.identity()
-	self.OpenType = n.core.OpenType
-	return self
-}
-
 var _ assembly.Petitioner = surveying{}
 
 // Petition implements assembly.Petitioner. The process does not know the members yet, so any of the cluster's certificates may answer.
 func (s surveying) Petition(ctx context.Context, addr string, request []byte) ([]byte, error) {
-	self := s.self
+	self := s.self()
 	self.OpenType = nil
 	asker, err := remoting.NewAsker(self)
 	if err != nil {

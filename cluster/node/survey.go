@@ -14,7 +14,7 @@ const surveyKind = "survey"
 // surveying adds questions without a link to a transport.
 type surveying struct {
 	links
-	self     remoting.Config
+	self     func() remoting.Config
 	isMember func(name string) bool
 }
 
@@ -22,12 +22,12 @@ var _ assembly.Surveyor = surveying{}
 
 func (n *Node) surveying(l links) surveying {
 	n.remoting.AnswerApplicants(surveyKind, n.core.Surveyed)
-	return surveying{l, n.identity(), n.core.IsMember}
+	return surveying{l, n.identity, n.core.IsMember}
 }
 
 // Survey implements assembly.Surveyor.
 func (s surveying) Survey(ctx context.Context, name, addr string, question []byte) ([]byte, error) {
-	self := s.self
+	self := s.self()
 	if !s.isMember(name) { // nothing here has the type of a member of a second cluster, and its answer can only raise an alarm
 		self.OpenType = nil
 	}

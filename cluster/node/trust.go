@@ -7,7 +7,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
@@ -63,6 +65,8 @@ func (c *Config) findSecret() (err error) {
 	switch {
 	case !isBad:
 		return nil
+	case looksLikeSecret(c.SecretFile):
+		return &Error{"SecretFile", hidden, bad.Problem + " (it takes the name of a file, and this looks like a secret)"}
 	case c.SecretFile != "":
 		return &Error{"SecretFile", c.SecretFile, bad.Problem}
 	case c.Secret != "":
@@ -71,6 +75,14 @@ func (c *Config) findSecret() (err error) {
 		return &Error{keyring.SecretVariable, hidden, bad.Problem}
 	}
 }
+
+// looksLikeSecret reports whether a path has the form of base64 or hex, and not even its directory exists.
+func looksLikeSecret(path string) bool {
+	_, err := os.Stat(filepath.Dir(path))
+	return base64Text.MatchString(path) && strings.ContainsAny(path, "0123456789") && (err != nil || filepath.Dir(path) == ".")
+}
+
+var base64Text = regexp.MustCompile(`^[A-Za-z0-9+/=]{24,}$`)
 
 // checkClosed refuses an address at which other machines would reach a member that cannot tell them from its peers.
 func (c *Config) checkClosed() error {
@@ -92,12 +104,49 @@ func (c *Config) identity() remoting.Config {
 	return remoting.Config{Name: c.Name, Cluster: c.Cluster, Type: c.Type, TLS: c.TLS, Secret: c.secret, OwnUser: !c.TrustNetwork}
 }
 
-// trustAlarms has the doctor's notice of a member that trusts the network.
-func (c *Config) trustAlarms() []admin.Alarm {
-	if c.TLS != nil || c.secret.IsGiven() || !c.TrustNetwork {
+// identity is Config.identity of a running member. It has the secret that is in use, whatever has become of its file.
+func (n *Node) identity() remoting.Config {
+	self := n.cfg.identity()
+	self.OpenType = n.core.OpenType
+	if ring := n.remoting.Keys(); ring.IsDerived() {
+		self.Secret = ring.Keys().Secret()
+	}
+	return self
+}
+
+// trustAlarms are notices for the doctor.
+func (n *Node) trustAlarms() []admin.Alarm {
+	switch ring := n.remoting.Keys(); {
+	case ring == nil && n.cfg.TrustNetwork:
+		return []admin.Alarm{admin.Alarm{Name: model.AlarmNetworkTrusted, Text: "it trusts the network"}.Declared()}
+	case ring != nil && ring.Keys().HasTwoSecrets():
+		return []admin.Alarm{admin.Alarm{Name: model.AlarmTwoSecrets, Text: "it has two secrets"}.Declared()}
+	default:
 		return nil
 	}
-	return []admin.Alarm{admin.Alarm{Name: model.AlarmNetworkTrusted, Text: "it trusts the network"}.Declared()}
+}
+
+// trustLosses says why a member should not stop while another voter has a wrong secret. That voter counts as up for as long as its old
+// connections last, and could not link to a new leader. A member that all others refuse is itself the one to mend, and may stop.
+func (n *Node) trustLosses(ctx context.Context, member string) (losses []admin.Loss) {
+	var voters []string
+	for _, m := range n.core.Members() {
+		if m.Voter && m.State == model.Up.String() && m.Name != member && m.Name != n.cfg.Name {
+			voters = append(voters, m.Name)
+		}
+	}
+	if len(voters) == 0 || !n.remoting.Keys().IsDerived() {
+		return nil
+	}
+	for _, c := range (backend{n}).Examine(ctx, voters) {
+		if keyring.IsUntrusted(c.Err) {
+			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: "perhaps the majority, as the voter " + c.Member + " has another secret than " + n.cfg.Name})
+		}
+	}
+	if member == n.cfg.Name && len(losses) == len(voters) {
+		return nil
+	}
+	return losses
 }
 
 // checkWelcome fails for a named member without state if some of the others refuse it, and none answers. Several such members could

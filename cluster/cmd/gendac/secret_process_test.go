@@ -187,8 +187,10 @@ func TestLoopbackIsForTheMembersOwnUser(t *testing.T) {
 	s.node("laptop", asNobody, "squatter", "-f cluster.yaml --type server --bind 127.0.0.1:7200 --trust-network")
 	s.answers("laptop", "gendac bootstrap --admin unix:squatter.sock", "has founded")
 	s.refused(s.node("laptop", "", "misled", asks+"127.0.0.1:7200"), "misled", "another user of this machine")
-	s.answers("laptop", "gendac doctor --admin unix:squatter.sock", "whoever reaches the members' port of squatter is an admin")
+	s.answers("laptop", "gendac doctor --admin unix:squatter.sock", "1 of 1 members trust the network.*: squatter")
 }
+
+const okToStop = `^w1: ok to stop`
 
 var trio = []string{"a1", "b1", "w1"}
 
@@ -203,25 +205,52 @@ groups: [{name: till, members: [a1, b1], pair: {active: [till]}}]
 `, s.network.Addr("a1"), s.network.Addr("b1"), s.network.Addr("w1")), 0o644)
 }
 
+func (s street) startWithFiles() map[string]*rig.Process {
+	members := map[string]*rig.Process{}
+	for _, name := range trio {
+		rig.Write(s.t, s.dir, name+".secret", ourSecret+"\n", 0o600)
+		members[name] = s.node(name, "", name, "-f cluster.yaml --secret-file "+name+".secret")
+	}
+	for _, name := range trio {
+		s.answers(name, "gendac ok-to-stop w1 --admin unix:"+name+".sock", okToStop)
+		s.answers(name, "gendac status --admin unix:"+name+".sock", `(?s)(up +(leader|voter).*){3}till +(a1|b1) .* running`)
+	}
+	return members
+}
+
+func TestAVoterWithAWrongSecretHoldsUpOtherStops(t *testing.T) {
+	s := newStreet(t, trio...)
+	s.writeTrio()
+	w1 := s.startWithFiles()["w1"]
+	rig.Write(t, s.dir, "w1.secret", ourSecret[:26], 0o600)
+	w1.Signal(syscall.SIGHUP)
+	s.logs(w1, "secret file read again")
+	for _, asked := range trio {
+		s.answers(asked, "gendac ok-to-stop b1 --admin unix:"+asked+".sock", "has another secret than "+asked)
+	}
+	s.answers("a1", "gendac doctor --admin unix:a1.sock", "give it and a1 the same secret")
+	for _, asked := range []string{"a1", "w1"} {
+		s.answers(asked, "gendac ok-to-stop w1 --admin unix:"+asked+".sock", okToStop)
+	}
+}
+
 func TestTheSecretChangesWithoutAnOutage(t *testing.T) {
 	s := newStreet(t, trio...)
 	s.writeTrio()
-	members := map[string]*rig.Process{}
-	for _, name := range trio {
-		rig.Write(t, s.dir, name+".secret", ourSecret+"\n", 0o600)
-		members[name] = s.node(name, "", name, "-f cluster.yaml --secret-file "+name+".secret")
-	}
-	s.answers("w1", "gendac status --admin unix:w1.sock", `till +(a1|b1) .* running`)
+	members := s.startWithFiles()
 	starts := s.answers("w1", "cat starts", `^(..)\n$`)
 	for round, text := range []string{ourSecret + "\n" + nextSecret + "\n", nextSecret + "\n"} {
-		for _, name := range trio {
+		for i, name := range trio {
 			rig.Write(t, s.dir, name+".secret", text, 0o600)
 			members[name].Signal(syscall.SIGHUP)
 			s.logs(members[name], fmt.Sprintf(`(?s)(secret file read again.*){%d}`, round+1))
 			for _, asked := range trio { // the doctor makes new connections to the others
-				if out, _ := s.command(asked, "gendac doctor --admin unix:"+asked+".sock").CombinedOutput(); bytes.Contains(out, []byte("secret")) {
+				if out, _ := s.command(asked, "gendac doctor --admin unix:"+asked+".sock").CombinedOutput(); bytes.Contains(out, []byte("does not answer")) {
 					t.Errorf("round %d, after %s: %s", round, name, out)
 				}
+			}
+			if round == 0 {
+				s.answers(name, "gendac doctor --admin unix:a1.sock", fmt.Sprint(i+1, " of 3 members have two secrets"))
 			}
 		}
 	}
@@ -231,7 +260,9 @@ func TestTheSecretChangesWithoutAnOutage(t *testing.T) {
 	s.refused(s.node("w1", withOurs, "late", "--cluster shop --bind 127.0.0.1:0 --join "+s.network.Addr("a1")), "late", "it has another secret")
 
 	s.answers("w1", "gendac status --admin unix:w1.sock", `till/till .*standby`)
-	members[starts].Signal(syscall.SIGKILL) // the lease outlasts the patience, so the guard must have the new secret too
+	rig.Check(t, os.Remove(filepath.Join(s.dir, starts+".secret")))
+	s.answers(starts, "gendac doctor --admin unix:"+starts+".sock", "(?s)could not start again.*3 of 3 members have answered|3 of 3 members have answered.*could not start again")
+	members[starts].Signal(syscall.SIGKILL) // the lease outlasts the patience, so the guard must have the new secret, and need no file
 	s.answers("w1", "cat starts", `^..\n..\n$`)
 }
 

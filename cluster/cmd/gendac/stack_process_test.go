@@ -224,7 +224,7 @@ func TestAShutdownWaitsForTheHandover(t *testing.T) {
 	r.write("units/db.service", "[Service]\nExecStart=/bin/sh -c 'echo starts >>/mnt/acts; exec sleep 4321'\n"+
 		"ExecStop=/bin/sh -c 'systemctl show --value -p SubState gendac >>/mnt/acts; systemctl is-active gendac-lease-db >>/mnt/acts; sleep 6; echo stops >>/mnt/acts'\n")
 	r.write("units/shutdown.target", "[Unit]\nDefaultDependencies=no\n")
-	r.write("units/gendac.service", "[Service]\nType=notify\nEnvironment=GENDAC_CGROUP=off\nKillMode=process\nTimeoutStopSec=4s\n"+
+	r.write("units/gendac.service", "[Service]\nType=notify\nEnvironment=GENDAC_CGROUP=off "+rig.SecretVariable+"\nKillMode=process\nTimeoutStopSec=4s\n"+
 		"ExecStart=/mnt/gendac node -f /mnt/cluster.yaml --name a1 --admin unix:/mnt/a1.sock --data /run/a1\n"+
 		"ExecStop=/bin/sh -c 'sleep 2; systemctl is-active db >>/mnt/acts'\nExecStopPost=/bin/sh -c 'echo $SERVICE_RESULT >/mnt/result'\n")
 	r.installUnits()

@@ -26,7 +26,7 @@ func TestAnOpenClusterIsClosed(t *testing.T) {
 		c.admin[name] = "unix:" + filepath.Join(c.dir, name+".sock")
 	}
 	c.write("cluster.yaml", fileAt(c.network.Addr, "  reply: {}\n  wallets: {}\n", ", {name: reply, run: [reply]}, {name: wallets, copies: 4, run: [wallets]}"))
-	c.write("secret", "the secret of the closed cluster\n")
+	c.write("secret", "the-secret-of-the-closed-cluster\n")
 	c.start(latest, names...)
 	c.settled(0)
 	w := startWriters(c)
@@ -51,7 +51,7 @@ func TestAnOpenClusterIsClosed(t *testing.T) {
 		w.awaitMore()
 		c.awaitMoreCalls()
 	}
-	if said := c.ask(head, "a", "doctor", 0); !strings.Contains(said, "port of a, b, c is an admin") {
+	if said := c.ask(head, "a", "doctor", 0); !strings.Contains(said, "3 of 3 members trust the network") {
 		t.Errorf("the doctor says: %s", said)
 	}
 	for _, name := range names {

@@ -23,13 +23,14 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 		return err
 	}
 	if f.secretFile != "" && cfg.TLS != nil {
-		return usage("node: --secret-file %q and --tls-cert: give one of the two", f.secretFile)
+		return usage("node: --secret-file and --tls-cert %q: give one of the two", f.tls.cert)
 	}
 	cfg.SecretFile, cfg.TrustNetwork = f.secretFile, f.trustNetwork
 	hasSecret := f.secretFile != "" || os.Getenv(keyring.SecretVariable) != ""
+	mayBeSecured := hasSecret || cfg.AdminTLS != nil || cfg.TLS != nil || f.program != nil // its Setup may give a secret, and the member checks again
 	far := false
 	for _, addr := range f.admin {
-		if err := adminserver.CheckAddr(addr, hasSecret || cfg.AdminTLS != nil || cfg.TLS != nil); err != nil {
+		if err := adminserver.CheckAddr(addr, mayBeSecured); err != nil {
 			return usage("node: --admin: %w", err)
 		}
 		far = far || !adminserver.IsLocal(addr)

@@ -113,6 +113,14 @@ func (g *Guard) spawn() (*exec.Cmd, error) {
 	return cmd, nil
 }
 
+// SetSecret tells the guard which secret the member uses. So the guard needs no file, which may be gone when the member dies.
+func (g *Guard) SetSecret(secret keyring.Secret) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.cfg.ClusterSecret = secret
+	g.tell(orders{Of: &g.cfg})
+}
+
 // tell writes an order. It fails only if the guard has ended, which keep finds out.
 func (g *Guard) tell(o orders) {
 	if g.pipe != nil {

@@ -2,7 +2,11 @@
 
 package memberguard
 
-import "time"
+import (
+	"time"
+
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
+)
 
 // A Guard does not exist here.
 type Guard struct{}
@@ -15,6 +19,9 @@ func (*Guard) Meet(map[string]string) {}
 
 // SetLease does nothing.
 func (*Guard) SetLease(time.Duration) {}
+
+// SetSecret does nothing.
+func (*Guard) SetSecret(keyring.Secret) {}
 
 // Close does nothing.
 func (*Guard) Close() {}

@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -42,6 +43,9 @@ type Ring struct {
 	read      func() (*Keys, error)
 	isDerived bool
 	now       atomic.Pointer[Keys]
+
+	reloading sync.Mutex
+	follower  func(*Keys) // may be nil
 }
 
 // Keys are what the files said.
@@ -50,6 +54,7 @@ type Keys struct {
 	Chain       []*x509.Certificate // that of Cert, which comes first
 	Authorities *x509.CertPool      // empty without a CAFile: then nobody is believed
 	Begin, End  time.Time           // within which the certificate can be used
+	secrets     []string            // nil unless the keys were derived
 	sum         [sha256.Size]byte
 }
 
@@ -78,12 +83,26 @@ func (r *Ring) Reload() (changed bool, err error) {
 	if r == nil {
 		return false, nil
 	}
+	r.reloading.Lock()
+	defer r.reloading.Unlock()
 	next, err := r.read()
 	if err != nil {
 		return false, err
 	}
 	before := r.now.Swap(next)
-	return before == nil || before.sum != next.sum, nil
+	changed = before == nil || before.sum != next.sum
+	if changed && r.follower != nil {
+		r.follower(next)
+	}
+	return changed, nil
+}
+
+// Follow calls one function with the present keys, and again after each change.
+func (r *Ring) Follow(f func(*Keys)) {
+	r.reloading.Lock()
+	defer r.reloading.Unlock()
+	r.follower = f
+	f(r.Keys())
 }
 
 func (f Files) read() (*Keys, error) {

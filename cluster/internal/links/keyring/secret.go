@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 )
 
 // A cluster's secret stands for an authority: its key is derived from the secret and the cluster's name. Whoever has the secret issues a
@@ -34,7 +36,7 @@ const SecretVariable = "GENDAC_SECRET"
 const MakeSecret = "head -c 24 /dev/urandom | base64"
 
 const (
-	// leastSecret is in bytes. Anybody who reaches a port gets a certificate, and can test guesses against it.
+	// leastSecret is in characters. Anybody who reaches a port gets a certificate, and can test guesses against it.
 	leastSecret = 24
 	mostSecrets = 4 << 10 // bytes of a file or text
 
@@ -48,7 +50,11 @@ var always, forever = time.Date(1960, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(999
 // ErrUntrusted is wrapped by the error of a connection whose two ends do not have the same secret, or one of which refuses the other's user.
 var ErrUntrusted = errors.New("no mutual trust")
 
-// A Secret is a text, or else a file with one. That has one secret, or two with a comma or a line break between them.
+// IsUntrusted reports whether the text of an error is that of an ErrUntrusted. The admin API and gRPC pass on only texts.
+func IsUntrusted(text string) bool { return strings.Contains(text, ErrUntrusted.Error()) }
+
+// A Secret is a text, or else a file with one. That has one secret, or two with a comma or a line break between them. A line that begins
+// with # is a comment.
 type Secret struct {
 	Text string `json:",omitempty"`
 	File string `json:",omitempty"`
@@ -80,24 +86,37 @@ func (s Secret) all() ([]string, error) {
 			return nil, bad
 		}
 	}
-	var secrets []string
-	for part := range strings.FieldsFuncSeq(strings.TrimPrefix(text, "\ufeff"), func(c rune) bool { return c == ',' || c == '\n' }) {
-		if secret := strings.TrimSpace(part); secret != "" {
-			secrets = append(secrets, secret)
-		}
-	}
-	switch short := slices.IndexFunc(secrets, func(secret string) bool { return len(secret) < leastSecret }); {
+	secrets := secretsIn(text)
+	isShort := func(secret string) bool { return utf8.RuneCountInString(secret) < leastSecret }
+	hasSpace := func(secret string) bool { return strings.ContainsFunc(secret, unicode.IsSpace) }
+	switch short := slices.IndexFunc(secrets, isShort); {
 	case len(secrets) == 0:
 		bad.Problem = "has no secret"
-	case short >= 0:
-		bad.Problem = fmt.Sprintf("has a secret of %d characters, and one needs %d", len(secrets[short]), leastSecret)
 	case len(secrets) > 2:
 		bad.Problem = fmt.Sprintf("has %d lines or parts between commas, and takes one secret, or two during a change", len(secrets))
+	case slices.ContainsFunc(secrets, hasSpace):
+		bad.Problem = "has a space inside a secret, as a sentence or an unexpanded command would"
+	case short >= 0:
+		bad.Problem = fmt.Sprintf("has a secret of %d characters, and each line or part between commas needs %d", utf8.RuneCountInString(secrets[short]), leastSecret)
 	default:
 		return secrets, nil
 	}
 	bad.Problem += "; make one with: " + MakeSecret
 	return nil, bad
+}
+
+func secretsIn(text string) (secrets []string) {
+	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
+		if strings.HasPrefix(strings.TrimSpace(line), "#") {
+			continue
+		}
+		for part := range strings.SplitSeq(line, ",") {
+			if secret := strings.TrimSpace(part); secret != "" {
+				secrets = append(secrets, secret)
+			}
+		}
+	}
+	return secrets
 }
 
 func readSecret(path string) (string, error) {
@@ -119,7 +138,8 @@ func (s Secret) Keys(cluster string) (*Keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &Keys{Authorities: x509.NewCertPool(), Begin: always, End: forever, sum: sha256.Sum256([]byte(strings.Join(secrets, ",")))}
+	k := &Keys{Authorities: x509.NewCertPool(), Begin: always, End: forever, secrets: secrets}
+	k.sum = sha256.Sum256([]byte(k.Secret().Text))
 	issuer, own := newParty(issuerName, cluster, randomSeed()), newParty("of the secret", cluster, randomSeed()) // the audit says "certificate of the secret"
 	own.template.IsCA, own.template.KeyUsage = false, x509.KeyUsageDigitalSignature
 	own.template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
@@ -143,6 +163,12 @@ func (s Secret) Keys(cluster string) (*Keys, error) {
 	}
 	return k, nil
 }
+
+// Secret returns the text from which the keys were derived. It is zero for those of files.
+func (k *Keys) Secret() Secret { return Secret{Text: strings.Join(k.secrets, ",")} }
+
+// HasTwoSecrets reports whether the keys are those of a change.
+func (k *Keys) HasTwoSecrets() bool { return len(k.secrets) == 2 }
 
 // vouch returns the certificate of a secret's authority, and the one by which that vouches for an issuer.
 func vouch(secret, cluster string, issuer party) (root, link *x509.Certificate, err error) {

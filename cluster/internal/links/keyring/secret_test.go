@@ -12,7 +12,7 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-const first, second, third = "the first secret of the tests", "the second secret of the tests", "the third secret of the tests"
+const first, second, third = "the-first-secret-of-the-tests", "the-second-secret-of-the-tests", "the-third-secret-of-the-tests"
 
 func believes(judge, shown *Keys) bool {
 	_, err := Verify(judge.Authorities, shown.Chain, x509.ExtKeyUsageClientAuth)
@@ -51,7 +51,7 @@ func TestAFormerSecretGainsNothingFromWhatWasShownDuringTheChange(t *testing.T) 
 
 // The seed is from: openssl kdf -keylen 32 -kdfopt digest:SHA256 -kdfopt key:SECRET -kdfopt salt:shop -kdfopt 'info:gendac authority 1' HKDF
 func TestAllReleasesDeriveTheSameAuthority(t *testing.T) {
-	want := ed25519.NewKeyFromSeed(rig.Must(hex.DecodeString("18c98f4f661a2dc336b75250ae4de43c138ba63c09f4271139ede41f118ce850")))
+	want := ed25519.NewKeyFromSeed(rig.Must(hex.DecodeString("5000be854874e7df388966b05b0fc7817db481a552e79ed0fc98f3585c230025")))
 	link := keysOf(first, "shop").Chain[1]
 	if key, _ := want.Public().(ed25519.PublicKey); !ed25519.Verify(key, link.RawTBSCertificate, link.Signature) || link.Issuer.String() != "CN=gendac authority 1,O=shop" {
 		t.Errorf("another authority has signed: %v", link.Issuer)
@@ -60,14 +60,18 @@ func TestAllReleasesDeriveTheSameAuthority(t *testing.T) {
 
 func TestASecretFileIsReadAsPeopleWriteIt(t *testing.T) {
 	for text, problem := range map[string]string{
-		first:                                "",
-		first + "\n":                         "",
-		"\ufeff " + first + " \r\n\r\n":      "",
-		second + "\r\n" + first + "\r\n":     "",
-		second + ", " + first:                "",
-		"":                                   "has no secret; make one with: head",
-		" \n":                                "has no secret",
-		"hunter2":                            "has a secret of 7 characters, and one needs 24",
+		first:                            "",
+		first + "\n":                     "",
+		"\ufeff " + first + " \r\n\r\n":  "",
+		second + "\r\n" + first + "\r\n": "",
+		second + ", " + first:            "",
+		"":                               "has no secret; make one with: head",
+		" \n":                            "has no secret",
+		"hunter2":                        "has a secret of 7 characters, and each line or part between commas needs 24",
+		"# of the bank, and nobody else's\n" + first: "",
+		"#" + first:                          "has no secret",
+		"$(" + MakeSecret + ")":              "has a space inside",
+		strings.Repeat("秘", 8):               "has a secret of 8 characters",
 		first + ",hunter2":                   "has a secret of 7 characters",
 		first + "\n" + second + "\n" + third: "has 3 lines",
 		strings.Repeat(first, mostSecrets/8): "the limit is 4096",

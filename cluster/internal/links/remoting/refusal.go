@@ -77,7 +77,7 @@ func (p porter) noteHandshake(conn net.Conn, err error) {
 	switch isRejected := isOurs || (isNet && alert.Op == "remote error"); {
 	case !isRejected:
 	case p.ring.IsDerived():
-		p.refused(conn, errOtherSecret)
+		p.refused(conn, untrusted("it has another secret or cluster name, or certificates: "+sameSecret))
 	default:
 		p.refused(conn, fmt.Errorf("%w: %w", keyring.ErrUntrusted, err))
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/links/keyring/keyringtest"
 )
 
-var oldSecret, newSecret = keyring.Secret{Text: "the old secret of the tests"}, keyring.Secret{Text: "the new secret of the tests"}
+var oldSecret, newSecret = keyring.Secret{Text: "the-old-secret-of-the-tests"}, keyring.Secret{Text: "the-new-secret-of-the-tests"}
 
 func logged(t *testing.T, cfg Config) (n, log *node) {
 	t.Helper()

@@ -203,8 +203,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 			if msg := err.Error(); strings.Contains(msg, "tls:") || strings.Contains(msg, "handshake") {
 				level = slog.LevelWarn
 			}
-			isLogged := strings.Contains(err.Error(), keyring.ErrUntrusted.Error()) // gRPC keeps only the text
-			if !isLogged && r.warn.allow("connect "+addr) {
+			if !keyring.IsUntrusted(err.Error()) && r.warn.allow("connect "+addr) { // refusedPeer has logged that
 				r.log.Log(context.Background(), level, "cannot connect", slog.String("addr", addr), slog.Any("err", err))
 			}
 		},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -33,7 +34,9 @@ func Diagnose(o admin.Overview, members []admin.Checkup, now time.Time) []admin.
 	for _, c := range members {
 		if c.Err != "" {
 			remedy := "start it, or repair the network between it and " + o.Status.Member
-			if isStarved {
+			if keyring.IsUntrusted(c.Err) {
+				remedy = "give it and " + o.Status.Member + " the same secret, before you stop any other member"
+			} else if isStarved {
 				remedy += "; if it runs, it may be too busy to answer: see " + model.AlarmCPUStarved
 			}
 			found = append(found, admin.Alarm{Name: model.AlarmSilent, Text: c.Member + " does not answer: " + c.Err, Remedy: remedy}.Declared())
@@ -46,7 +49,7 @@ func Diagnose(o admin.Overview, members []admin.Checkup, now time.Time) []admin.
 		found = append(found, ownAlarms(c, o)...)
 	}
 	found = append(found, differing(heard)...)
-	found = append(found, trustingTheNetwork(heard)...)
+	found = append(found, trustNotices(heard)...)
 	if !isStarved { // cpu-starved names a timing itself
 		found = append(found, tightTiming(heard)...)
 	}
@@ -175,19 +178,24 @@ func findings(c admin.Checkup, asked string, heard []admin.Checkup) (found []adm
 	return found
 }
 
-// trustingTheNetwork has one notice for all members that do.
-func trustingTheNetwork(heard []admin.Checkup) []admin.Alarm {
-	var names []string
-	for _, c := range heard {
-		if slices.ContainsFunc(c.Alarms, func(a admin.Alarm) bool { return a.Name == model.AlarmNetworkTrusted }) {
-			names = append(names, c.Member)
+// trustNotices has one notice of each kind for all the members that have told it.
+func trustNotices(heard []admin.Checkup) (found []admin.Alarm) {
+	for _, notice := range []struct{ name, text string }{
+		{model.AlarmNetworkTrusted, "%d of %d members trust the network, so whoever reaches their port is an admin of the cluster: %s"},
+		{model.AlarmTwoSecrets, "%d of %d members have two secrets: %s"},
+	} {
+		var names []string
+		for _, c := range heard {
+			if slices.ContainsFunc(c.Alarms, func(a admin.Alarm) bool { return a.Name == notice.name }) {
+				names = append(names, c.Member)
+			}
+		}
+		if len(names) > 0 {
+			text := fmt.Sprintf(notice.text, len(names), len(heard), adminwire.Short(strings.Join(names, ", "), adminwire.MaxBy))
+			found = append(found, admin.Alarm{Name: notice.name, Text: text}.Declared())
 		}
 	}
-	if len(names) == 0 {
-		return nil
-	}
-	who := adminwire.Short(strings.Join(names, ", "), adminwire.MaxBy)
-	return []admin.Alarm{admin.Alarm{Name: model.AlarmNetworkTrusted, Text: "whoever reaches the members' port of " + who + " is an admin of the cluster"}.Declared()}
+	return found
 }
 
 // tightTiming passes on the advice of the member that needs the longest lease.

@@ -15,7 +15,7 @@ import (
 )
 
 func TestTheSecretMakesAnAdminOnAnotherMachine(t *testing.T) {
-	const secret = "the secret of the cluster in this test"
+	const secret = "the-secret-of-the-cluster-in-this-test"
 	keys := rig.Must(keyring.OpenSecret(keyring.Secret{Text: secret}, "shop"))
 	_, port, _ := net.SplitHostPort(open(t, "0.0.0.0:0", &vault{tokens: map[string]model.Token{}}, Secured(keys)).Addr())
 	files := secured(t, &vault{})
@@ -25,7 +25,7 @@ func TestTheSecretMakesAnAdminOnAnotherMachine(t *testing.T) {
 		want string
 	}{
 		"the secret":                 {"https://127.0.0.1:" + port, admin.TLS{Secret: secret}, ""},
-		"both during a change":       {"https://localhost:" + port, admin.TLS{Secret: "the next secret of that cluster," + secret}, ""},
+		"both during a change":       {"https://localhost:" + port, admin.TLS{Secret: "the-next-secret-of-that-cluster," + secret}, ""},
 		"another":                    {"https://127.0.0.1:" + port, admin.TLS{Secret: secret + "!"}, "it has another secret than GENDAC_SECRET"},
 		"a short one":                {"https://127.0.0.1:" + port, admin.TLS{Secret: "short"}, "GENDAC_SECRET has a secret of 5 characters"},
 		"none":                       {"https://127.0.0.1:" + port, admin.TLS{}, "it has a secret: set GENDAC_SECRET"},
