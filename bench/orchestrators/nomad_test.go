@@ -117,8 +117,20 @@ func startSystemJob(t *testing.T) nomadJob {
 	agents := startNomad(t, dir)
 	write(t, "cluster.yaml", specification)
 	write(t, "job.hcl", job)
-	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac", "secret=bJ3/5tQ+0Yw7mGf1cR8zXk2LhV9dPa4s")
+	putSecret(t, "gendac")
 	run(t, "nomad", "job", "run", "-detach", "job.hcl")
-	await(t, `(?s)(GENDAC_SECRET=bJ3/5tQ\+0Yw7mGf1cR8zXk2LhV9dPa4s\n.*){3}`, output("sh", "-c", `for m in $(pgrep -f '^[^ ]*gendac node'); do tr '\0' '\n' </proc/$m/environ; done`))
+	awaitSecret(t, "--name", 3)
 	return nomadJob{name: "gendac", text: job, voters: `--name (a1|b1|w1) `, sockets: "*/admin.sock", members: 3, agents: agents}
+}
+
+const nomadSecret = "bJ3/5tQ+0Yw7mGf1cR8zXk2LhV9dPa4s"
+
+func putSecret(t *testing.T, job string) {
+	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/"+job, "secret="+nomadSecret)
+}
+
+// awaitSecret waits until the members that have a flag have the secret.
+func awaitSecret(t *testing.T, flag string, members int) {
+	environments := output("sh", "-c", `for m in $(pgrep -f '^[^ ]*gendac node .*`+flag+`'); do tr '\0' '\n' </proc/$m/environ | grep ^GENDAC_SECRET; done`)
+	await(t, fmt.Sprintf(`^(GENDAC_SECRET=%s\n){%d}$`, regexp.QuoteMeta(nomadSecret), members), environments)
 }

@@ -43,14 +43,16 @@ func TestNomadWorkers(t *testing.T) {
 	}
 	t.Setenv("NOMAD_VAR_tls", "true")
 	write(t, "job.hcl", job)
+	putSecret(t, "gendac-workers") // the certificates take its place
 	run(t, "nomad", "job", "run", "job.hcl")
+	awaitSecret(t, "--type", 6)
 	nomadJob{name: "gendac-workers", text: job, voters: `--type server `, sockets: "*.sock", members: 6, agents: agents}.play(t)
 	tokenChangesWithoutARestart(t)
 	await(t, sixAreUp, output("sh", "-c", `for s in *.sock; do gendac status -o json --admin "unix:$s" && break; done`))
 }
 
 func tokenChangesWithoutARestart(t *testing.T) {
-	run(t, "nomad", "var", "put", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers", "consul_token=rotated")
+	run(t, "nomad", "var", "put", "-force", "-address=http://127.0.0.1:4646", "nomad/jobs/gendac-workers", "consul_token=rotated")
 	await(t, `(?s)(rotated.*){6}`, output("sh", "-c", "cat */alloc/*/gendac/secrets/consul-token"))
 	time.Sleep(6 * time.Second) // Nomad puts a restart off by up to 5 s
 	events := nomadGet[[]struct {
