@@ -65,6 +65,7 @@ func TestTheDebianPackageUnderARealSystemd(t *testing.T) {
 	m := boot(t)
 	m.sh(`dpkg --install /mnt/gendac.deb
 		cp /mnt/cluster.yaml /etc/gendac/
+		(umask 077; echo GENDAC_SECRET=$(head -c 24 /dev/urandom | base64) > /etc/gendac/secret.env)
 		install -D -m 644 -t /etc/systemd/system/gendac.service.d /usr/share/gendac/examples/watchdog.conf
 		systemctl enable --now gendac`)
 	if said := m.sh("systemd-analyze verify gendac.service gendac.socket 2>&1"); said != "" {
@@ -76,7 +77,8 @@ func TestTheDebianPackageUnderARealSystemd(t *testing.T) {
 	m.awaitUnit("StatusText", "^no role$")
 
 	m.sh(`for name in b1 w1; do
-		systemd-run --uid gendac --service-type notify gendac node -f /etc/gendac/cluster.yaml --name $name --data /tmp/$name --admin unix:/tmp/$name.sock
+		systemd-run --uid gendac --service-type notify --property EnvironmentFile=/etc/gendac/secret.env \
+			gendac node -f /etc/gendac/cluster.yaml --name $name --data /tmp/$name --admin unix:/tmp/$name.sock
 	done`)
 	m.failsOverAfter("KILL")
 	m.failsOverAfter("STOP")
