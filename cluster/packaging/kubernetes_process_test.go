@@ -93,7 +93,7 @@ func apiServer(t *testing.T) (server *httptest.Server, roles func() (string, err
 }
 
 // pod is the container of one pod of the StatefulSet.
-func (o objects) pod(name, ip string, server *httptest.Server) container {
+func (o objects) pod(t *testing.T, name, ip string, server *httptest.Server) container {
 	const account = "var/run/secrets/kubernetes.io/serviceaccount/"
 	template := o.set.Spec.Template.Spec.Containers[0]
 	args := strings.Join(template.Args, "\n")
@@ -126,7 +126,7 @@ func TestAPodIsLabelledDrainedAndTakenBack(t *testing.T) {
 	var starts []func() *space
 	var pods []*space
 	for i := range int(*o.set.Spec.Replicas) {
-		starts = append(starts, o.pod(fmt.Sprintf("%s-%d", o.set.Name, i), address(3, i), server).unpack(t, hosts))
+		starts = append(starts, o.pod(t, fmt.Sprintf("%s-%d", o.set.Name, i), address(3, i), server).unpack(t, hosts))
 		pods = append(pods, starts[i]())
 		pods[i].await("alive", template.StartupProbe.Exec.Command...) // the first one has no majority yet
 		pods[i].await("alive", template.LivenessProbe.Exec.Command...)
