@@ -59,8 +59,8 @@ func (d *door) Accept() (net.Conn, error) {
 		}
 		g := &guest{Conn: conn, door: d}
 		g.peer, g.access, g.refused = d.rule.check(conn)
-		if _, isTCP := conn.(*net.TCPConn); isTCP && !d.tls {
-			g.stranger = localuser.Check(conn) // now, while the caller has its end open
+		if _, isTCP := conn.LocalAddr().(*net.TCPAddr); isTCP && !d.tls {
+			g.stranger = localuser.Check(conn) // the kernel names the user only while the caller's end is open
 		}
 		leaves, ok := d.place(g)
 		if leaves != nil {

@@ -3,6 +3,8 @@ package adminserver
 import (
 	"errors"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -56,5 +58,38 @@ func TestASystemThatNamesNoUserWantsTheUsersSecret(t *testing.T) {
 	rig.Must(localuser.Secret())
 	if _, err := client.Status(t.Context()); !errors.Is(err, admin.ErrToken) {
 		t.Errorf("a user with another file: %v", err)
+	}
+}
+
+// A relabelled listener wraps its connections, as one that counts or limits them does. They claim a port at which nobody has a socket.
+type (
+	relabelled     struct{ net.Listener }
+	relabelledConn struct{ net.Conn }
+)
+
+func (l relabelled) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return relabelledConn{conn}, err
+}
+
+func (relabelledConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+
+func TestAProgramsOwnListenerChecksTheUserToo(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	l := rig.Must(net.Listen("tcp", "127.0.0.1:0"))
+	addr := open(t, l.Addr().String(), &vault{}, Inherited(relabelled{l})).Addr()
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	if _, err := (admin.Client{Addr: addr}).Status(t.Context()); !errors.Is(err, admin.ErrToken) {
+		t.Errorf("a caller whose user is not known: %v", err)
+	}
+}
+
+func TestAMemberWithASecretAnswersUnderAnyHostName(t *testing.T) {
+	g := gate{keys: rig.Must(keyring.OpenSecret(keyring.Secret{Text: "the-secret-of-the-cluster-in-this-test"}, "shop"))}
+	if err := g.checkHost(httptest.NewRequest(http.MethodGet, "https://a1.example.net:7400/", nil)); err != nil {
+		t.Errorf("over TLS: %v", err)
+	}
+	if err := g.checkHost(httptest.NewRequest(http.MethodGet, "http://a1.example.net:7400/", nil)); !errors.Is(err, admin.ErrHost) {
+		t.Errorf("on its loopback port: %v", err)
 	}
 }
