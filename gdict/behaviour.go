@@ -64,7 +64,7 @@ func (b *behaviour) FromLeader(e *genleader.Election, msg []byte) []byte {
 
 // Elected begins to look for ended owners: an earlier leader may have found some and not put them into the log.
 func (b *behaviour) Elected(e *genleader.Election, _ *genleader.Member) []byte {
-	b.dict.excess.Store(b.dict.limits.excessOf(b.dict.now.Load()))
+	b.dict.excess.measure(b.dict.limits, b.dict.now.Load())
 	b.dict.ahead.forget()
 	b.dict.reaper.meet(e.Self())
 	b.dict.reaper.watch(0)

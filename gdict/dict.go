@@ -50,9 +50,9 @@ type Dict struct {
 // A dictionary is this member's copy, which guarded Dicts have in common.
 type dictionary struct {
 	layout    entitydata.Layout
-	limits    limits        // of this member, for what it admits as leader
-	excess    atomic.Uint64 // see limits.excessOf; measured when this member was elected
-	hasLent   atomic.Bool   // this member has admitted a transaction under other limits than its own: see UsingReserve
+	limits    limits // this member's own limits, for what it admits as leader
+	excess    excess
+	hasLent   atomic.Bool // this member has admitted a transaction under other limits than its own: see UsingReserve
 	functions map[functionID]func(old, arg []byte) ([]byte, error)
 	caller    atomic.Pointer[Caller] // for reads; writes go through writer
 	now       atomic.Pointer[state]
@@ -140,7 +140,7 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 	if err != nil {
 		return nil, encodeReply(result{err: err, unlogged: true})
 	}
-	if lent, is := d.limits.lentTo(c.op, now.size, d.excessNow(now.size)); is {
+	if lent, is := d.limits.lentTo(c.op, now.size, d.excess.review(d.limits, now)); is {
 		d.hasLent.Store(true)
 		return encodeCommand(req, lent), nil
 	}
@@ -150,7 +150,7 @@ func (d *Dict) admit(req []byte) (cmd, refusal []byte) {
 // ordered is what the log gets of a request: with this member's limits, if others are in force or may be on their way.
 func (d *Dict) ordered(req []byte) []byte {
 	now := d.now.Load()
-	own := d.limits.widened(d.excessNow(now.size))
+	own := d.limits.widened(d.excess.review(d.limits, now))
 	if now.limits != nil && *now.limits == own && !d.hasLent.Load() {
 		return req
 	}

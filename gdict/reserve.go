@@ -1,10 +1,13 @@
 package gdict
 
-import "slices"
+import (
+	"slices"
+	"sync/atomic"
+)
 
 // Reserve keeps n bytes of MaxTotal for the keys that begin with prefix, so that a dictionary full of other keys still
 // takes these. Other keys can make the whole dictionary grow up to MaxTotal less n, keys under prefix up to MaxTotal.
-// If a leader finds more than its MaxTotal allows, because that was lowered, they get n bytes beyond what it finds.
+// If MaxTotal was lowered below what the dictionary holds, keys under prefix still get n more bytes.
 // There is at most one reserve, and none by default; a second Reserve replaces the first. Reserve panics if prefix is
 // empty or n is not positive, and New if n is not less than MaxTotal.
 func Reserve(prefix string, n int) Option {
@@ -62,10 +65,16 @@ func (l limits) widened(excess uint64) limits {
 	return l
 }
 
-// excessNow is what this leader adds to the reserve, until the dictionary has shrunk to its limit.
-func (d *Dict) excessNow(size uint64) uint64 {
-	if size <= d.limits.room(nil) && d.excess.Load() != 0 {
-		d.excess.Store(0)
+// An excess is what a leader adds to its reserve: see limits.excessOf.
+type excess struct{ bytes atomic.Uint64 }
+
+// measure is called when the member is elected.
+func (e *excess) measure(l limits, s *state) { e.bytes.Store(l.excessOf(s)) }
+
+// review returns the excess. It ends the excess for good once the dictionary has shrunk to its limit.
+func (e *excess) review(l limits, s *state) uint64 {
+	if e.bytes.Load() != 0 && s.size <= l.room(nil) {
+		e.bytes.Store(0)
 	}
-	return d.excess.Load()
+	return e.bytes.Load()
 }
