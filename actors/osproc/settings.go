@@ -123,7 +123,7 @@ func siteOf(ctx *app.Context) app.Site {
 }
 
 func (c Config) inherits(name string) bool {
-	if name == "GENDAC_SECRET" { // it makes an admin of the cluster, and no pattern of EnvFrom is meant to give that away
+	if name == "GENDAC_SECRET" { // the cluster's secret would make the command an admin
 		return false
 	}
 	return slices.Contains(inherited, name) || slices.ContainsFunc(c.EnvFrom, func(from string) bool {

@@ -125,7 +125,7 @@ type Config struct {
 	Leaders []genleader.Declaration
 
 	now       func() time.Time // the wall clock; tests replace it
-	secret    keyring.Secret   // of the links: see findSecret
+	secret    keyring.Secret   // the secret that the links use: see findSecret
 	addressed bool             // the specification says where the members are
 	joined    bool             // the specification is not the user's
 	guardDir  record.GuardDir  // zero unless Process is the default

@@ -137,5 +137,5 @@ func (c Control) OkToStop(ctx context.Context, member string) (losses []admin.Lo
 	if losses, err = c.body.OkToStop(ctx, member); err != nil {
 		return nil, err
 	}
-	return slices.Concat(losses, c.node.restartLosses(ctx, member), c.node.trustLosses(ctx, member)), nil
+	return slices.Concat(losses, c.node.restartLosses(ctx, member), trustLosses(ctx, c.node, member)), nil
 }

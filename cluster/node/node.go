@@ -76,7 +76,7 @@ func Start(cfg Config) (*Node, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
-	if err := cfg.checkWelcome(); err != nil {
+	if err := cfg.checkNotRefused(); err != nil {
 		return nil, err
 	}
 	outlived := &survivors{}
@@ -154,10 +154,11 @@ func (n *Node) assemble() error {
 	}
 	seal := n.startGuard()
 	self := n.cfg.identity()
-	self.Incarnation, self.Bind, self.Advertise, self.Logger = n.core.Incarnation(), n.cfg.Bind, n.cfg.Advertise, n.cfg.Logger
-	self.Known, self.OpenType = n.core.Known, n.core.OpenType
-	self.Seal, self.Beside, self.OnDemand = seal, n.cfg.System != nil, n.core.OnDemand()
-	n.remoting, err = remoting.Start(n.system, self)
+	n.remoting, err = remoting.Start(n.system, remoting.Config{
+		Name: self.Name, Cluster: self.Cluster, Type: self.Type, TLS: self.TLS, Secret: self.Secret, OwnUser: self.OwnUser,
+		Incarnation: n.core.Incarnation(), Bind: n.cfg.Bind, Advertise: n.cfg.Advertise, Logger: n.cfg.Logger,
+		Known: n.core.Known, OpenType: n.core.OpenType, Seal: seal, Beside: n.cfg.System != nil, OnDemand: n.core.OnDemand(),
+	})
 	if err != nil {
 		return err
 	}

@@ -1,34 +1,23 @@
 package node
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-	"time"
 
-	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
 	"github.com/gendac/gendac/cluster/internal/links/localuser"
 	"github.com/gendac/gendac/cluster/internal/links/remoting"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
-	"github.com/gendac/gendac/cluster/member"
-	"github.com/gendac/gendac/cluster/model"
 )
 
 // A member trusts the first of these that it has: certificates, a secret, the whole network, or else its own user on loopback.
 
-const (
-	hidden = "***" // stands for a secret in an Error
-
-	peersAnswerWithin = time.Second
-	peersAsked        = 8
-)
+// hidden stands for a secret in an Error.
+const hidden = "***"
 
 // givenSecret returns the cluster's secret, which is zero if there is none or certificates take its place.
 func (c *Config) givenSecret() keyring.Secret {
@@ -76,10 +65,13 @@ func (c *Config) findSecret() (err error) {
 	}
 }
 
-// looksLikeSecret reports whether a path has the form of base64 or hex, and not even its directory exists.
+// looksLikeSecret reports whether a path has the form of base64 or hex, and names no directory that exists.
 func looksLikeSecret(path string) bool {
+	if !base64Text.MatchString(path) || !strings.ContainsAny(path, "0123456789") {
+		return false
+	}
 	_, err := os.Stat(filepath.Dir(path))
-	return base64Text.MatchString(path) && strings.ContainsAny(path, "0123456789") && (err != nil || filepath.Dir(path) == ".")
+	return err != nil || filepath.Dir(path) == "."
 }
 
 var base64Text = regexp.MustCompile(`^[A-Za-z0-9+/=]{24,}$`)
@@ -99,7 +91,7 @@ func (c *Config) checkClosed() error {
 	return nil
 }
 
-// identity has the fields by which this member is known to the others, and knows them.
+// identity returns the name and the credentials with which this member makes connections.
 func (c *Config) identity() remoting.Config {
 	return remoting.Config{Name: c.Name, Cluster: c.Cluster, Type: c.Type, TLS: c.TLS, Secret: c.secret, OwnUser: !c.TrustNetwork}
 }
@@ -112,90 +104,4 @@ func (n *Node) identity() remoting.Config {
 		self.Secret = ring.Keys().Secret()
 	}
 	return self
-}
-
-// trustAlarms are notices for the doctor.
-func (n *Node) trustAlarms() []admin.Alarm {
-	switch ring := n.remoting.Keys(); {
-	case ring == nil && n.cfg.TrustNetwork:
-		return []admin.Alarm{admin.Alarm{Name: model.AlarmNetworkTrusted, Text: "it trusts the network"}.Declared()}
-	case ring != nil && ring.Keys().HasTwoSecrets():
-		return []admin.Alarm{admin.Alarm{Name: model.AlarmTwoSecrets, Text: "it has two secrets"}.Declared()}
-	default:
-		return nil
-	}
-}
-
-// trustLosses says why a member should not stop while another voter has a wrong secret. That voter counts as up for as long as its old
-// connections last, and could not link to a new leader. A member that all others refuse is itself the one to mend, and may stop.
-func (n *Node) trustLosses(ctx context.Context, member string) (losses []admin.Loss) {
-	var voters []string
-	for _, m := range n.core.Members() {
-		if m.Voter && m.State == model.Up.String() && m.Name != member && m.Name != n.cfg.Name {
-			voters = append(voters, m.Name)
-		}
-	}
-	if len(voters) == 0 || !n.remoting.Keys().IsDerived() {
-		return nil
-	}
-	for _, c := range (backend{n}).Examine(ctx, voters) {
-		if keyring.IsUntrusted(c.Err) {
-			losses = append(losses, admin.Loss{Of: admin.LossOfMajority, Why: "perhaps the majority, as the voter " + c.Member + " has another secret than " + n.cfg.Name})
-		}
-	}
-	if member == n.cfg.Name && len(losses) == len(voters) {
-		return nil
-	}
-	return losses
-}
-
-// checkWelcome fails for a named member without state if some of the others refuse it, and none answers. Several such members could
-// otherwise found a second cluster, since they hear nothing of the first. A process of an open type waits instead: see package bootstrap.
-func (c *Config) checkWelcome() error {
-	if _, err := os.Stat(filepath.Join(c.DataDir, pathName(clusterGroup))); c.Type != "" || (err == nil && !c.InMemory) {
-		return nil
-	}
-	asker, err := remoting.NewAsker(c.identity())
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), peersAnswerWithin)
-	defer cancel()
-	addrs := c.peerAddresses(ctx)
-	results := make(chan error, len(addrs))
-	for _, addr := range addrs {
-		go func() {
-			_, _, err := asker.Ask(ctx, addr, surveyKind, []byte("{}"))
-			results <- err
-		}()
-	}
-	var refusal error
-	for range addrs {
-		switch err := <-results; {
-		case err == nil:
-			return nil
-		case errors.Is(err, keyring.ErrUntrusted) && !errors.Is(err, remoting.ErrOtherCluster):
-			refusal = fmt.Errorf("this member has no state, and does not start beside a member that it cannot talk to: %w", err)
-		}
-	}
-	return refusal
-}
-
-// peerAddresses returns those of a few other named members.
-func (c *Config) peerAddresses(ctx context.Context) (addrs []string) {
-	var found []member.Member
-	if !c.addressed {
-		found, _ = c.Discovery.List(ctx) // a failure shows when the member joins
-	}
-	for name, m := range c.Spec.Members {
-		found = append(found, member.Member{Name: name, Addr: m.Addr})
-	}
-	for _, m := range found {
-		_, isNamed := c.Spec.Members[m.Name]
-		isPeer := isNamed && m.Name != c.Name && m.Addr != ""
-		if isPeer && !slices.Contains(addrs, m.Addr) {
-			addrs = append(addrs, m.Addr)
-		}
-	}
-	return addrs[:min(len(addrs), peersAsked)]
 }

@@ -11,7 +11,7 @@ import (
 // tlsFlags are the files of one certificate.
 type tlsFlags struct{ cert, key, ca string }
 
-// certificates has the secret and both certificates of a member: that of its links, and that of its admin API. It checks the addresses of that.
+// certificates gives cfg the secret, and the certificates of the links and of the admin API. It also checks the admin addresses.
 func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 	if cfg.TLS, err = f.tls.files("tls", "--tls-cert, --tls-key and --tls-ca"); err != nil {
 		return err
@@ -26,11 +26,9 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 		return usage("node: --secret-file and --tls-cert %q: give one of the two", f.tls.cert)
 	}
 	cfg.SecretFile, cfg.TrustNetwork = f.secretFile, f.trustNetwork
-	hasSecret := f.secretFile != "" || os.Getenv(keyring.SecretVariable) != ""
-	mayBeSecured := hasSecret || cfg.AdminTLS != nil || cfg.TLS != nil || f.program != nil // its Setup may give a secret, and the member checks again
 	far := false
 	for _, addr := range f.admin {
-		if err := adminserver.CheckAddr(addr, mayBeSecured); err != nil {
+		if err := adminserver.CheckAddr(addr, f.mayHaveTLS()); err != nil {
 			return usage("node: --admin: %w", err)
 		}
 		far = far || !adminserver.IsLocal(addr)
@@ -42,6 +40,13 @@ func (f nodeFlags) certificates(cfg *node.Config) (err error) {
 		cfg.Admin, cfg.AdminAlso = f.admin[0], f.admin[1:]
 	}
 	return nil
+}
+
+// mayHaveTLS reports whether the admin API can get a certificate. A Go program's Setup may still give a secret, so node.Start decides there.
+func (f nodeFlags) mayHaveTLS() bool {
+	hasSecret := f.secretFile != "" || os.Getenv(keyring.SecretVariable) != ""
+	hasFiles := f.tls.cert != "" || f.adminTLS.cert != ""
+	return hasSecret || hasFiles || f.program != nil
 }
 
 // files wants a certificate and a key, or nothing. The flags begin with prefix, and an error names all that are needed.

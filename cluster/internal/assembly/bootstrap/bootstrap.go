@@ -48,7 +48,7 @@ type Facts struct {
 	Arbiter    bool   // it has one
 	Discovery  bool   // works
 	Cluster    bool   // a member of a cluster has answered
-	Refusal    string // why a process does not trust this one, or this one not that
+	Refusal    string // the error of a connection that failed for a wrong secret or user
 	Listed     string // a process that discovery lists and that has not answered
 	Join       string // an address of Join that has not answered
 	Rival      string // the address of another process that an operator has told to found

@@ -66,7 +66,7 @@ type Config struct {
 	Cluster string
 	Secret  string        // of the seal in its hellos
 	TLS     *remoting.TLS // the files by which it proves who it is
-	// ClusterSecret does that without TLS. It reaches the guard through its pipe, and not its environment: see SetSecret.
+	// ClusterSecret takes the place of TLS in a cluster with a secret. SetSecret sends it through the guard's pipe.
 	ClusterSecret keyring.Secret `json:",omitzero"`
 	Within        time.Duration  // how long after the end of the member anybody still waits for that
 	Logger        *slog.Logger   `json:"-"`

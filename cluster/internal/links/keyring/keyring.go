@@ -39,10 +39,9 @@ const (
 
 // A Ring holds what the files said when they were last good. Nil is a ring without files: nothing is ever wrong with it.
 type Ring struct {
-	files     Files
-	read      func() (*Keys, error)
-	isDerived bool
-	now       atomic.Pointer[Keys]
+	files Files
+	read  func() (*Keys, error)
+	now   atomic.Pointer[Keys]
 
 	reloading sync.Mutex
 	follower  func(*Keys) // may be nil
@@ -73,7 +72,7 @@ func Open(files Files, check func(*Keys) error) (*Ring, error) {
 }
 
 // IsDerived reports whether the ring is that of a secret.
-func (r *Ring) IsDerived() bool { return r != nil && r.isDerived }
+func (r *Ring) IsDerived() bool { return r != nil && r.Keys().secrets != nil }
 
 // Keys returns what the files said when they were last good.
 func (r *Ring) Keys() *Keys { return r.now.Load() }
@@ -189,7 +188,7 @@ func (r *Ring) Watch(done <-chan struct{}, every time.Duration, log *slog.Logger
 
 // LogChange says that Reload has found a change.
 func (r *Ring) LogChange(log *slog.Logger) {
-	if r.isDerived {
+	if r.IsDerived() {
 		log.Info("secret file read again")
 		return
 	}

@@ -38,7 +38,7 @@ const MakeSecret = "head -c 24 /dev/urandom | base64"
 const (
 	// leastSecret is in characters. Anybody who reaches a port gets a certificate, and can test guesses against it.
 	leastSecret = 24
-	mostSecrets = 4 << 10 // bytes of a file or text
+	mostBytes   = 4 << 10 // the size of a secret file
 
 	derivation = "gendac authority 1" // members of all releases must agree on it
 	issuerName = "gendac issuer"
@@ -53,7 +53,7 @@ var ErrUntrusted = errors.New("no mutual trust")
 // IsUntrusted reports whether the text of an error is that of an ErrUntrusted. The admin API and gRPC pass on only texts.
 func IsUntrusted(text string) bool { return strings.Contains(text, ErrUntrusted.Error()) }
 
-// A Secret is a text, or else a file with one. That has one secret, or two with a comma or a line break between them. A line that begins
+// A Secret is given as a text or as a file. Either has one secret, or two with a comma or a line break between them. A line that begins
 // with # is a comment.
 type Secret struct {
 	Text string `json:",omitempty"`
@@ -65,7 +65,7 @@ func (s Secret) IsGiven() bool { return s != Secret{} }
 
 // OpenSecret returns the ring of a process that has a cluster's secret. It follows changes of the file. The errors are of type *Error.
 func OpenSecret(s Secret, cluster string) (*Ring, error) {
-	r := &Ring{read: func() (*Keys, error) { return s.Keys(cluster) }, isDerived: true}
+	r := &Ring{read: func() (*Keys, error) { return s.Keys(cluster) }}
 	_, err := r.Reload()
 	return r, err
 }
@@ -125,8 +125,8 @@ func readSecret(path string) (string, error) {
 		return "", errors.Unwrap(err) // the caller names the path
 	case !info.Mode().IsRegular():
 		return "", errors.New("must be a regular file, because it is read again")
-	case info.Size() > mostSecrets:
-		return "", fmt.Errorf("has %d bytes, and the limit is %d", info.Size(), mostSecrets)
+	case info.Size() > mostBytes:
+		return "", fmt.Errorf("has %d bytes, and the limit is %d", info.Size(), mostBytes)
 	}
 	text, err := os.ReadFile(path)
 	return string(text), errors.Unwrap(err)
@@ -207,7 +207,7 @@ func newParty(name, cluster string, seed []byte) party {
 
 func randomSeed() []byte {
 	seed := make([]byte, ed25519.SeedSize)
-	_, _ = rand.Read(seed) // it never fails
+	_, _ = rand.Read(seed) // rand.Read never fails
 	return seed
 }
 

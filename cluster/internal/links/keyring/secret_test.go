@@ -74,7 +74,7 @@ func TestASecretFileIsReadAsPeopleWriteIt(t *testing.T) {
 		strings.Repeat("秘", 8):               "has a secret of 8 characters",
 		first + ",hunter2":                   "has a secret of 7 characters",
 		first + "\n" + second + "\n" + third: "has 3 lines",
-		strings.Repeat(first, mostSecrets/8): "the limit is 4096",
+		strings.Repeat(first, mostBytes/8):   "the limit is 4096",
 	} {
 		keys, err := Secret{File: rig.Write(t, t.TempDir(), "secret", text, 0o600)}.Keys("shop")
 		switch {

@@ -59,7 +59,7 @@ func create(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	draft, err := os.CreateTemp(filepath.Dir(path), ".secret-*") // for the owner only
+	draft, err := os.CreateTemp(filepath.Dir(path), ".secret-*") // CreateTemp gives it mode 0600
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@
 // on one stream, and it ends after 10 s. The number of such connections is bounded for each address and in all. A hello ends no
 // session and takes no name before its sender has shown, by repeating the session of our own hello, that it receives what is sent
 // to its address. Only an answer to a hello that went where discovery says that the peer is can be a refusal or the word that
-// another process has our name. With certificates, a connection speaks for the members that its own names (keyring.go). With a
+// another process has our name. With certificates, a connection speaks for the members that its certificate names (keyring.go). With a
 // secret it speaks for any. Both ends learn why a connection is refused (refusal.go).
 //
 // A process that has no link, because it does not know the cluster yet, can put a question to a member (ask.go): one envelope, answered in

@@ -144,7 +144,7 @@ func (p porter) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 
 // ClientHandshake checks that the dialled member answers.
 func (p porter) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	raw = &heeding{Conn: raw, porter: p}
+	raw = &clientConn{Conn: raw, porter: p}
 	if p.ring == nil {
 		return p.TransportCredentials.ClientHandshake(ctx, authority, raw)
 	}

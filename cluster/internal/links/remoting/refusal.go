@@ -25,7 +25,8 @@ const (
 const (
 	firstOfTLS = 0x16 // the type of a record of the handshake
 
-	lingerFor   = time.Second // for the other end to read a refusal and to close, since a close with unread bytes is a reset
+	// lingerFor is how long a refused connection is drained. A close with unread bytes is a reset, which could hide the refusal.
+	lingerFor   = time.Second
 	lingerBytes = 4 << 10
 )
 
@@ -60,7 +61,7 @@ func (p porter) screen(c *caller) error {
 	return err
 }
 
-func otherUser(err error) error { return untrusted("it is of " + err.Error() + ": " + sameSecret) }
+func otherUser(err error) error { return untrusted("it runs as " + err.Error() + ": " + sameSecret) }
 
 func (p porter) turnAway(c *caller, line string, why error) error {
 	p.refused(c, why)
@@ -83,31 +84,31 @@ func (p porter) noteHandshake(conn net.Conn, err error) {
 	}
 }
 
-// A heeding connection was dialled. It fails at its first bytes if they are a refusal, or come from the wrong user.
-type heeding struct {
+// A clientConn is a connection that this member has dialled. Its first Read fails if the peer sends a refusal, or runs as the wrong user.
+type clientConn struct {
 	net.Conn
 	porter  porter
 	hasRead bool
 }
 
-func (h *heeding) Read(b []byte) (int, error) {
-	n, err := h.Conn.Read(b)
-	if h.hasRead || n == 0 {
+func (c *clientConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if c.hasRead || n == 0 {
 		return n, err
 	}
-	h.hasRead = true
-	if why := h.judge(b[:n]); why != nil {
+	c.hasRead = true
+	if why := c.judge(b[:n]); why != nil {
 		if errors.Is(why, keyring.ErrUntrusted) {
-			h.porter.refused(h, why)
+			c.porter.refused(c, why)
 		}
 		return 0, why
 	}
 	return n, err
 }
 
-// judge may ask for the user only now: a connection has none before it is accepted.
-func (h *heeding) judge(first []byte) error {
-	isPlain := h.porter.ring == nil
+// judge looks at the peer's first bytes, and at its user. The kernel names that user only after the peer has accepted the connection.
+func (c *clientConn) judge(first []byte) error {
+	isPlain := c.porter.ring == nil
 	switch {
 	case bytes.HasPrefix(first, []byte(wantsTLS)):
 		return errHasSecret
@@ -115,13 +116,13 @@ func (h *heeding) judge(first []byte) error {
 		return errLacksSecret
 	case bytes.HasPrefix(first, []byte(wantsOwnUser)):
 		return errOnlyOwnUser
-	case !isPlain || !h.porter.ownUser:
+	case !isPlain || !c.porter.ownUser:
 		return nil
 	}
-	if at, isTCP := h.RemoteAddr().(*net.TCPAddr); isTCP && !at.IP.IsLoopback() {
+	if at, isTCP := c.RemoteAddr().(*net.TCPAddr); isTCP && !at.IP.IsLoopback() {
 		return errElsewhere
 	}
-	err := localuser.Check(h)
+	err := localuser.Check(c)
 	if errors.Is(err, localuser.ErrOther) {
 		return otherUser(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -84,6 +85,26 @@ func TestMembersThatShareASecretOrAUserTalk(t *testing.T) {
 		stillTalks(t, a, b, name)
 		if from, answer, err := rig.Must(NewAsker(a.cfg)).Ask(within(t), b.Addr(), "ask", nil); from+string(answer) != "ba" {
 			t.Errorf("%s: %s answers %q, %v", name, from, answer, err)
+		}
+	}
+}
+
+type distant struct{ net.Conn }
+
+func (distant) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 7100} }
+
+func TestADialledPeerIsJudgedByItsFirstBytes(t *testing.T) {
+	settingsFrame := []byte{0, 0, 0, 4, 0, 0, 0, 0, 0}
+	for name, c := range map[string]struct {
+		porter porter
+		want   error
+	}{
+		"HTTP/2 in answer to TLS":         {porter{ring: rig.Must(keyring.OpenSecret(oldSecret, "test"))}, errLacksSecret},
+		"another machine, with no secret": {porter{ownUser: true}, errElsewhere},
+		"a trusted network":               {porter{}, nil},
+	} {
+		if err := (&clientConn{Conn: distant{}, porter: c.porter}).judge(settingsFrame); !errors.Is(err, c.want) {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

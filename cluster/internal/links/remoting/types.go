@@ -45,7 +45,7 @@ func (r *Remoting) AnswerApplicants(kind string, h AnswerFunc) {
 	r.forApplicants[kind] = true
 }
 
-// MayApply reports whether the process whose question is being answered under ctx has a certificate of an open type. Without certificates any has.
+// MayApply reports whether the process whose question is being answered under ctx has a certificate of an open type. With a secret, or without TLS, any process may apply.
 func MayApply(ctx context.Context, openType string) bool {
 	p, has := peer.FromContext(ctx)
 	if !has {

@@ -40,7 +40,7 @@ type guest struct {
 	net.Conn
 	door     *door
 	peer     credentials
-	access   admin.Access // what it may do
+	access   admin.Access // what its process may do
 	refused  error        // why its process may not use the API
 	stranger error        // on a loopback port: why its process needs a token
 	busy     bool         // a request is being answered; guarded by door.mu

@@ -84,8 +84,8 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 		return identity{err: fmt.Errorf("%w: none was given, and this system cannot name the user of a connection: "+
 			"as the member's user, send the header \"Authorization: Bearer $(cat %s)\"", admin.ErrToken, localuser.SecretFile())}
 	case stranger != nil:
-		return identity{err: fmt.Errorf("%w: none was given, and the caller is %s: set GENDAC_TOKEN, or the header Authorization: Bearer SECRET",
-			admin.ErrToken, whoElse(stranger))}
+		return identity{err: fmt.Errorf("%w: only the member's user and root need none (%s): set GENDAC_TOKEN, or the header Authorization: Bearer SECRET",
+			admin.ErrToken, stranger.Error())}
 	default:
 		return who
 	}
@@ -93,14 +93,6 @@ func (g gate) identify(backend Backend, r *http.Request) identity {
 
 func (g gate) isOwn(token string) bool {
 	return g.own != "" && subtle.ConstantTimeCompare([]byte(token), []byte(g.own)) == 1
-}
-
-// whoElse words an error of localuser.Check.
-func whoElse(stranger error) string {
-	if errors.Is(stranger, localuser.ErrOther) {
-		return stranger.Error()
-	}
-	return "not known to be the member's user or root (" + stranger.Error() + ")"
 }
 
 // isProbe says whether a path tells no more than whether a member is well. Balancers and supervisors have no tokens.

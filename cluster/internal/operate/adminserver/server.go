@@ -150,7 +150,8 @@ func (s *Server) open(addr string, o options) error {
 	if err := CheckAddr(addr, o.keys != nil); err != nil {
 		return err
 	}
-	if isPort := IsLocal(addr) && !strings.HasPrefix(addr, admin.UnixPrefix); isPort && !o.tokens && !localuser.CanCheck() {
+	isLoopbackPort := IsLocal(addr) && !strings.HasPrefix(addr, admin.UnixPrefix)
+	if isLoopbackPort && !o.tokens && !localuser.CanCheck() {
 		var err error
 		if s.gate.own, err = localuser.Secret(); err != nil {
 			return &AddressError{Addr: addr, Err: err}
