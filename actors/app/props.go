@@ -29,7 +29,7 @@ import (
 // actor of package process gets calls as calls. TakesCalls leads them to a descendant instead.
 //
 // The application is the actor's whole tree: all that is spawned through the context of one of its actors. From, StartOf, TakeHandover and
-// HandOver work in each. A router's pool counts as one actor.
+// HandOver work in each. A router's pool counts as one actor, which fails when its router gives up on a worker.
 //
 // In a planned stop, new calls and the messages of routers go to the successor, and the work under way has up to a second before the role
 // ends. A short backlog in the tree's mailboxes prolongs that to 3 s; see also Actor.FinishBacklog. Then the functions of Context.Go

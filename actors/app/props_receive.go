@@ -58,7 +58,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.promote(next, c)
 		return
 	case *actor.Restarting:
-		if a.isTop {
+		if a.isSoleTop() {
 			g.fail(a.pid.GetId(), errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
 		}
 	case *actor.Stopping:
@@ -134,6 +134,11 @@ func takesCallsItself(a actor.Actor) bool {
 // isFront reports whether messages from outside of the tree come to the actor.
 func (a *treeActor) isFront() bool { return a.isTop || a.callee != nil }
 
+// isSoleTop reports whether the actor's failure is that of the tree. A pool at the top restarts its workers itself.
+func (a *treeActor) isSoleTop() bool {
+	return a.isTop && !strings.HasSuffix(a.parent.GetId(), "/router")
+}
+
 // mayWork is false for the front once the role has ended, and for every actor once a successor may run.
 func (a *treeActor) mayWork(msg any, now time.Time) bool {
 	g := a.guard
@@ -145,8 +150,8 @@ func (a *treeActor) mayWork(msg any, now time.Time) bool {
 
 // deliver has the actor handle a message. Call is the request whose body that is, or nil.
 func (a *treeActor) deliver(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, call *process.Request) {
-	failsTree := a.isTop && !process.KnowsCalls(c.Actor()) // others see to their panics themselves
-	isStopping := a.stoppingAt.Load() != nil               // protoactor never finishes a stop during which the actor has panicked
+	failsTree := a.isSoleTop() && !process.KnowsCalls(c.Actor()) // others see to their panics themselves
+	isStopping := a.stoppingAt.Load() != nil                     // protoactor never finishes a stop during which the actor has panicked
 	if failsTree || isStopping || call != nil {
 		defer func() {
 			v := recover()

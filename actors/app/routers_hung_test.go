@@ -72,7 +72,7 @@ func TestAFailedPoolRestartsThoughItsHeadWaitsAtAFullMailbox(t *testing.T) {
 						hangAndFill(system, full)
 						block(system.Root, pool, full)
 						actorstest.Sleep(time.Second)
-						system.Root.Send(workers[1], "a bad message")
+						system.Root.Send(workers[1], lastStraw)
 						actorstest.Sleep(wait)
 						next := routeesOf(t, system, pool)
 						if len(next) != 3 || w.living.Load() != 3 {
@@ -319,7 +319,7 @@ func TestAStopDoesNotPutOffTheEndOfAPoisonedRouter(t *testing.T) {
 }
 
 func TestARouterIsListedWhileItIsSlowToStop(t *testing.T) {
-	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, "a bad message") }
+	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, lastStraw) }
 	for name, c := range map[string]struct {
 		end   func(*actor.RootContext, *actor.PID)
 		why   string
@@ -467,7 +467,7 @@ func TestAPoisonDoesNotWaitAtAFailedPool(t *testing.T) {
 		pool := routerIn(system)
 		workers := routeesOf(t, system, pool)
 		hangAndFill(system, workers[0])
-		system.Root.Send(workers[1], "a bad message")
+		system.Root.Send(workers[1], lastStraw)
 		actorstest.Sleep(time.Second)
 		began := time.Now()
 		system.Root.Poison(pool)

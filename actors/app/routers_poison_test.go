@@ -133,7 +133,7 @@ func TestTheWatchersOfAPoolWaitForAllItsWorkers(t *testing.T) {
 					system.Root.Send(workers[0], true)
 					actorstest.Sleep(time.Second / 2)
 					if panics >= 0 {
-						system.Root.Send(workers[panics], "a bad message")
+						system.Root.Send(workers[panics], lastStraw)
 					} else {
 						began := time.Now()
 						for system.Root.StopFuture(pool).Wait() != nil {
@@ -163,7 +163,7 @@ func TestTheWatchersOfAPoolWaitForAllItsWorkers(t *testing.T) {
 func TestAPoolRestartsThoughAWorkerPanicsInItsStop(t *testing.T) {
 	for _, way := range []string{"supervised", "supervised in a tree"} {
 		for _, panicsAt := range []string{"*actor.Stopping", "*actor.Stopped", "*actor.Terminated"} {
-			for name, end := range map[string]any{"a panic": "a bad message", "a Poison": &actor.PoisonPill{}} {
+			for name, end := range map[string]any{"a panic": lastStraw, "a Poison": &actor.PoisonPill{}} {
 				t.Run(fmt.Sprint(way, ", ", panicsAt, ", after ", name), func(t *testing.T) {
 					actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 						var w crew
@@ -244,7 +244,7 @@ func TestAPoisonedPoolStopsWithItsSupervisor(t *testing.T) {
 }
 
 func TestASupervisorReplacesAPoolThatWaitsForAHungWorker(t *testing.T) {
-	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, "a bad message") }
+	fail := func(root *actor.RootContext, pool *actor.PID) { root.Send(pool, lastStraw) }
 	for _, end := range []func(*actor.RootContext, *actor.PID){(*actor.RootContext).Poison, (*actor.RootContext).Stop, fail} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			var w crew
@@ -315,7 +315,7 @@ func TestNothingBelowAPoolLeavesItsStopUnfinished(t *testing.T) {
 	for _, way := range []string{"supervised", "supervised in a tree"} {
 		for name, misbehave := range brokenStops() {
 			for depth := range 3 {
-				for how, end := range map[string]any{"a panic": "a bad message", "a Poison": &actor.PoisonPill{}} {
+				for how, end := range map[string]any{"a panic": lastStraw, "a Poison": &actor.PoisonPill{}} {
 					t.Run(fmt.Sprint(way, ", ", name, " at depth ", depth, ", after ", how), func(t *testing.T) {
 						actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 							var w crew
@@ -362,7 +362,7 @@ func TestAStopBelowAPoolIsFinishedHoweverTheActorWasSpawned(t *testing.T) {
 					stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, actor.WithFunc(lineage(&w, 3, misbehave, option))))
 					pool := routerIn(system)
 					actorstest.Sleep(time.Second)
-					system.Root.Send(pool, "a bad message")
+					system.Root.Send(pool, lastStraw)
 					actorstest.Sleep(5 * time.Second)
 					if next := routeesOf(t, system, pool); len(next) != 1 || w.living.Load() != 4 {
 						t.Errorf("the workers are %v, and %d actors live", next, w.living.Load())

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,6 +29,11 @@ import (
 // A crew counts the workers of a pool. They echo numbers, sleep for a duration, call functions, and panic at a text.
 type crew struct{ living, handled atomic.Int64 }
 
+// A fatal fails a worker as a panic at its start does, so its router gives up at once.
+type fatal string
+
+const lastStraw fatal = "a bad message"
+
 func (w *crew) Receive(c actor.Context) {
 	switch msg := c.Message().(type) {
 	case *actor.Started:
@@ -39,6 +45,8 @@ func (w *crew) Receive(c actor.Context) {
 		c.Respond(msg)
 	case string:
 		panic(msg)
+	case fatal:
+		c.(actor.Supervisor).EscalateFailure(msg, &actor.Started{})
 	case time.Duration:
 		time.Sleep(msg)
 	case func():
@@ -62,6 +70,71 @@ func routerIn(system *actor.ActorSystem) *actor.PID {
 		}
 	}
 	return nil
+}
+
+func TestAPanicCostsAPoolOnlyThatMessage(t *testing.T) {
+	for way, spawn := range spawnWays() {
+		for name, mailbox := range map[string]actor.MailboxProducer{"default": nil, "wrapped": wrapped, "bounded": semaphore} {
+			t.Run(way+", "+name, func(t *testing.T) {
+				actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+					var w crew
+					warnings := countWarnings(system, "and restarts")
+					stop, _ := spawn(t, system, router.NewRoundRobinPool(8, w.slowly, actor.WithMailbox(mailbox)))
+					defer stop()
+					actorstest.Sleep(time.Second)
+					pool := routerIn(system)
+					workers, ended := routeesOf(t, system, pool), endOf(system, pool)
+					system.Root.Send(pool, &router.BroadcastMessage{Message: time.Second})
+					actorstest.Sleep(time.Millisecond)
+					for n := range 100 {
+						if n%25 == 0 {
+							system.Root.Send(pool, "a bad message")
+						}
+						system.Root.Send(pool, n)
+					}
+					actorstest.Sleep(time.Minute)
+					if now := routeesOf(t, system, pool); w.handled.Load() != 100 || ended() != 0 || !slices.Equal(now, workers) {
+						t.Errorf("%d of 100 messages are handled by %v, and the pool has ended after %v", w.handled.Load(), now, ended())
+					}
+					if way != "child in a tree" && warnings.Load() != 4 {
+						t.Errorf("%d of 4 panics are logged", warnings.Load())
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestAPoolEndsWhenItsRouterGivesUp(t *testing.T) {
+	const tolerated = 10 // panics of one worker in 10 s
+	for way, spawn := range spawnWays() {
+		if way == "child in a tree" { // as in Proto.Actor, that router drops the worker
+			continue
+		}
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			stop, _ := spawn(t, system, router.NewRoundRobinPool(2, new(crew).slowly))
+			defer stop()
+			actorstest.Sleep(time.Second)
+			pool := routerIn(system)
+			worker := routeesOf(t, system, pool)[0]
+			for range 3 * tolerated {
+				system.Root.Send(worker, "a rare message")
+				actorstest.Sleep(2 * time.Second)
+			}
+			actorstest.Sleep(time.Minute)
+			time.AfterFunc(time.Millisecond, func() {
+				for range tolerated + 1 {
+					system.Root.Send(worker, "a bad message")
+				}
+			})
+			within, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			if reason, err := process.AwaitEnd(within, system, pool, nil); !strings.HasSuffix(fmt.Sprint(reason), "a bad message") {
+				t.Errorf("%s: the pool has ended with %v, %v", way, reason, err)
+			}
+			actorstest.Sleep(time.Second)
+		})
+	}
 }
 
 func TestAPIDThatMeetsTheSpawnOfAPoolWorks(t *testing.T) {
@@ -146,7 +219,7 @@ func disturbSpawns(t *testing.T, system *actor.ActorSystem, r *rand.Rand) {
 		pids = append(pids, system.NewLocalPID("top/child"))
 		switch pid := pids[r.IntN(len(pids))]; r.IntN(8) {
 		case 0:
-			system.Root.Send(pid, "a bad message")
+			system.Root.Send(pid, []any{"a bad message", lastStraw}[r.IntN(2)])
 		case 1:
 			ends = append(ends, system.Root.StopFuture(pid))
 		case 2:
@@ -395,7 +468,7 @@ func TestAFailedPoolWaitsForABusyWorkerAndSaysSo(t *testing.T) {
 			}
 			system.Root.Send(pool, job)
 			actorstest.Sleep(time.Millisecond)
-			system.Root.Send(pool, "a bad message")
+			system.Root.Send(pool, lastStraw)
 			expect(job-time.Second, actor.ErrDeadLetter, 1)
 			if !regexp.MustCompile("WARN.*still busy.*top/child.*a bad message").MatchString(log.String()) {
 				t.Errorf("%s: the log has %s", way, &log)
@@ -405,7 +478,7 @@ func TestAFailedPoolWaitsForABusyWorkerAndSaysSo(t *testing.T) {
 	}
 }
 
-func TestAPoolRestartsThoughABroadcastWaitsAtItsFailedWorker(t *testing.T) {
+func TestAWorkerRestartsThoughABroadcastWaitsAtItsFullMailbox(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		var w crew
 		stop, _ := spawnWays()["supervised"](t, system, router.NewRoundRobinPool(1, w.slowly, actor.WithMailbox(semaphore)))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor/middleware/propagator"
 	"github.com/asynkron/protoactor-go/router"
 
+	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
@@ -64,8 +66,11 @@ func TestEveryPropsStartsFailsAndStopsAsOne(t *testing.T) {
 						}
 						time.Sleep(time.Second)
 						s.answers(t, epoch)
-						restartedAll := w.started.Load() == 2*c.size
-						if w.living.Load() != c.size || (place != "plain" && !restartedAll) {
+						failed := int64(1)
+						if name == "broadcast" {
+							failed = c.size
+						}
+						if w.living.Load() != c.size || w.started.Load() != c.size+failed {
 							t.Errorf("after a panic %d live, of %d started", w.living.Load(), w.started.Load())
 						}
 						s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: epoch})
@@ -76,6 +81,34 @@ func TestEveryPropsStartsFailsAndStopsAsOne(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// Eight workers have 40 calls waiting, of which one panics.
+func TestAPanicInAPoolFailsOnlyItsOwnCall(t *testing.T) {
+	pool := router.NewRoundRobinPool(8, actor.WithFunc(new(workers).Receive))
+	for place, props := range map[string]*actor.Props{"top": pool, "supervised": supervised(app.TakesCalls(pool))} {
+		onTree(t, props, func(t *testing.T, s *stage) {
+			s.tell(s.active(2))
+			for range 8 {
+				_ = s.target(2).Send(time.Second)
+			}
+			var failures atomic.Int64
+			var calls sync.WaitGroup
+			for n := range 40 {
+				time.Sleep(time.Millisecond)
+				calls.Go(func() {
+					request := map[bool]job{true: "panic", false: "epoch"}[n == 0]
+					if _, err := active.Call[any](t.Context(), s.target(2), request); err != nil {
+						failures.Add(1)
+					}
+				})
+			}
+			calls.Wait()
+			if failures.Load() != 1 {
+				t.Errorf("%s: %d calls have failed:\n%s", place, failures.Load(), s.reported())
+			}
+		})
 	}
 }
 
@@ -210,7 +243,7 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		}
 		defer s.system.Root.Stop(top)
 		pid := s.system.NewLocalPID("top/pool")
-		s.system.Root.Send(pid, job("panic"))
+		s.system.Root.Stop(pid)
 		time.Sleep(time.Millisecond)
 		ended := make(chan struct{})
 		go func() {
@@ -230,7 +263,7 @@ func TestAMessageToAPoolThatIsSpawnedAgainHarmsNoSender(t *testing.T) {
 		if w.started.Load() != 4 || w.living.Load() != 2 {
 			t.Errorf("%d live, of %d started", w.living.Load(), w.started.Load())
 		}
-		s.system.Root.Send(pid, job("panic"))
+		s.system.Root.Stop(pid)
 		select {
 		case <-ended:
 		case <-time.After(time.Second):

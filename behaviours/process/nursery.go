@@ -65,7 +65,7 @@ func (n *Nursery) receive(child actor.Context) {
 // when the child has started (see Machine.Ready); it must not block. It is not called if the child ends before, nor for a
 // plain actor. If the producer panics or IsNameTaken, Spawn returns an error.
 //
-// A router of protoactor is one child with its workers: it answers a Touch when all have, and a panic of one ends all.
+// A router of protoactor is one child with its workers: it answers a Touch when all have, and ends when it gives up on one.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
@@ -104,8 +104,8 @@ type Child struct {
 func (c Child) Plain() bool { return c.life == nil }
 
 // Ended returns why the child ended, and whether it had started, that is, whether begun was called. Call it only after
-// the parent has received *actor.Terminated for the child. For a plain actor it returns ErrUnknown and false; for a router whose
-// worker has panicked, that panic and false.
+// the parent has received *actor.Terminated for the child. For a plain actor it returns ErrUnknown and false; for a router that
+// has given up on a worker, that worker's panic and false.
 func (c Child) Ended() (reason error, started bool) {
 	if c.pool != nil {
 		return c.pool.reason(), false

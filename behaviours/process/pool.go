@@ -20,7 +20,7 @@ import (
 // to an ordinary actor's process, whose mailbox is the pool. PIDs then follow a restart as they do for any actor. The pool keeps these rules:
 //
 //  1. A Touch is answered when every worker has answered one.
-//  2. The failure of a worker, or the end of the last one, stops the head, and with it all workers.
+//  2. A worker that panics restarts alone. If it fails its first start or too often, or the last worker ends, the head stops with all workers.
 //  3. The name is freed and Terminated is sent only when the head has ended, and the spawn has returned.
 //  4. Messages are refused until all workers are spawned, and once the pool stops. A poisoned pool goes on routing, behind the pills.
 //  5. A stop waits for the workers' present messages, and a Poison for their backlogs, however long they take.

@@ -12,7 +12,7 @@ type headTap struct {
 	pool *pool
 }
 
-// SendSystemMessage keeps a worker's failure from the head, which would restart that worker alone.
+// SendSystemMessage keeps a worker's failure from the head, which may be waiting for room in that worker's mailbox.
 func (t *headTap) SendSystemMessage(pid *actor.PID, msg any) {
 	switch msg := msg.(type) {
 	case *actor.Failure:
@@ -46,11 +46,44 @@ func (p *pool) workerEnded(worker *actor.PID) {
 	close(ended)
 }
 
+// workerFailed applies the strategy that the head has. It runs in the turn of the worker.
 func (p *pool) workerFailed(failure *actor.Failure) {
-	if p.reason() != nil { // the parent hears only of the first reason
+	reason, hasStack := failure.Reason.(*PanicError)
+	if !hasStack {
+		reason = &PanicError{Value: failure.Reason, Stack: TakeStack()}
+	}
+	worker := failedWorker{pool: p, reason: reason}
+	_, failsStart := failure.Message.(*actor.Started) // in a restart, the message is the Restart
+	switch {
+	case p.reason() != nil: // the parent hears only of the first reason
 		p.System.Logger().Warn("a worker has panicked after its pool began to stop",
 			slog.String("actor", failure.Who.GetId()), slog.Any("panic", failure.Reason))
+		worker.StopChildren(failure.Who)
+	case failsStart:
+		worker.StopChildren(failure.Who)
+	default:
+		actor.DefaultSupervisorStrategy().HandleFailure(p.System, worker, failure.Who, failure.RestartStats, failure.Reason, failure.Message)
 	}
-	p.stopWith(reasonOf(failure.Reason))
-	p.System.Root.Stop(failure.Who) // the head may be waiting for room in that worker's mailbox
+}
+
+// A failedWorker carries out what Proto.Actor's default strategy decides. That strategy only restarts and stops.
+type failedWorker struct {
+	actor.Supervisor
+	pool   *pool
+	reason *PanicError
+}
+
+// RestartChildren implements actor.Supervisor.
+func (w failedWorker) RestartChildren(workers ...*actor.PID) {
+	system, pid := w.pool.System, workers[0]
+	system.Logger().Warn("a worker has panicked, and restarts",
+		slog.String("actor", pid.GetId()), slog.Any("panic", w.reason.Value), slog.String("stack", w.reason.Stack.String()))
+	proc, _ := system.ProcessRegistry.Get(pid)
+	proc.SendSystemMessage(pid, &actor.Restart{})
+}
+
+// StopChildren ends the whole pool, which would otherwise shrink in silence.
+func (w failedWorker) StopChildren(workers ...*actor.PID) {
+	w.pool.stopWith(w.reason)
+	w.pool.System.Root.Stop(workers[0])
 }

@@ -37,7 +37,9 @@ func TestAnInnerPoolThatCannotRestartRaisesAnAlarm(t *testing.T) {
 			c.pass(time.Second)
 			root.Send(system.Load().NewLocalPID(name), 20*time.Second)
 			c.pass(time.Second)
-			root.Send(system.Load().NewLocalPID(name), "a bad message")
+			for range 2 * 11 { // the router gives up on the idle worker
+				root.Send(system.Load().NewLocalPID(name), "a bad message")
+			}
 			for _, want := range []bool{true, false} {
 				c.pass(15 * time.Second)
 				alarms := fmt.Sprint(c.Running()[0].Status().Alarms)
