@@ -36,7 +36,7 @@ func (h *host) Start(ctx *app.Context, s app.Start) (err error) {
 		return nil
 	}
 	left, _ := h.givenUp.LoadAndDelete(activeOn{ctx.System(), ctx.Instance()})
-	if left, has := left.(departure); has && s.Kind == app.Restart && time.Since(left.at) < restartWithin {
+	if left, has := left.(surrender); has && s.Kind == app.Restart && time.Since(left.at) < restartWithin {
 		return fmt.Errorf("%w: %w", left.why, app.ErrCannotStart)
 	}
 	h.unit, err = startUnit(ctx, s, h.application)
@@ -86,6 +86,6 @@ func (h *host) called(call *process.Request) {
 		h.unit.take(call.From, &wire.LeanRequest[[]byte]{
 			Key: req.GetKey(), Type: []byte(req.GetType()), ID: req.GetId(), Body: req.GetBody(), Trace: req.GetTrace(),
 			Cast: req.GetCast(), Within: req.GetWithin(), Age: req.GetAge(), Tag: req.GetTag(),
-		})
+		}, false)
 	}
 }

@@ -17,7 +17,7 @@ type application struct {
 	config  Config
 	release string             // the import path of the package that has made its Kind
 	handled map[string]*goType // by name, the messages of a Kind's handlers
-	givenUp sync.Map           // a departure for each activeOn whose unit was given up for want of its store
+	givenUp sync.Map           // a surrender for each activeOn whose unit was given up for want of its store
 
 	contract  shape.Contract
 	rehearsal *rehearsal // nil outside of package entitytest
@@ -29,8 +29,8 @@ type activeOn struct {
 	instance string
 }
 
-// A departure keeps a unit from being restarted in place.
-type departure struct {
+// A surrender keeps a unit from being restarted in place.
+type surrender struct {
 	at  time.Time
 	why error
 }

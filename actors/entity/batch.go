@@ -181,7 +181,7 @@ func (b *batch) fail(refused, undone []finishedTurn, r *refusal) {
 		if j.letter != nil {
 			s.endAttempt(j.letter, r)
 		} else if j.kind == turn.Cast {
-			s.warn(r.why)
+			s.lose(1, r.why)
 		}
 	}
 	var again []*job

@@ -37,7 +37,7 @@ func CallOnce[R any](ctx context.Context, g *Group, key, id string, req proto.Me
 }
 
 // Cast sends a message to the entity of a key. It returns when the unit has queued it, with the errors of Call. Messages of one goroutine
-// are handled in order. A cast is lost if its unit stops or moves first.
+// are handled in order. A planned stop or move of the unit waits for the cast. It is lost if the unit or its member fails first.
 func (g *Group) Cast(ctx context.Context, key string, msg proto.Message) error {
 	return g.cast(ctx, key, msg)
 }

@@ -124,8 +124,8 @@ func (e *Entity) tag() delivery.Tag {
 // Context returns the context of the message that is being handled. It has the trace of the sender and the deadline of a caller, and ends
 // when the message is answered or given up. For a timer, or in Init and Terminate, it ends with the unit.
 //
-// Give it to calls of other entities. While this entity has to move, such a call waits only 100 ms for a unit and then fails with
-// active.ErrNobody, so that two units do not wait for each other. It also fails so once this actor has been abandoned. In the
+// Give it to calls of other entities. While this entity has to move, such a call waits only 5 s for a unit in a planned stop, and
+// 100 ms otherwise. It then fails with active.ErrNobody, as it does once this actor has been abandoned. In the
 // handler of a durable message, it keeps the ids of those calls valid for as long as the message can be tried again.
 func (e *Entity) Context() context.Context {
 	u, j := e.slot.unit, e.current

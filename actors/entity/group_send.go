@@ -2,6 +2,7 @@ package entity
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ const (
 	maxPause = 32 * time.Millisecond
 
 	// movingPatience is how long the call of an entity that has to move waits for a unit. That unit may be waiting for the entity.
+	// In a planned stop the lateDoor rules that out, and the call waits for process.DefaultTimeout.
 	movingPatience = 100 * time.Millisecond
 )
 
@@ -60,6 +62,7 @@ type sending struct {
 	attempted time.Time         // when the latest attempt began
 	doubtful  time.Time         // when the first attempt began that may have been handled
 	lostAt    active.Activation // the first one that has taken the request and has not answered
+	mayBeLate bool              // it may use the lateDoor of a unit that is stopping
 	lastLost  string            // the latest one whose member was lost meanwhile; only for a request with a tag
 }
 
@@ -155,7 +158,11 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 	ctx, cancel := context.WithDeadline(ctx, s.deadline)
 	defer cancel()
 	for pause := minPause; again; pause = min(2*pause, maxPause) {
-		if caller != nil && caller.isMoving() && time.Since(now) >= movingPatience {
+		patience := movingPatience
+		if from := cmp.Or(caller, s.caller); from != nil {
+			s.mayBeLate, patience = from.lateRights(s.request.Cast)
+		}
+		if caller != nil && caller.isMoving() && time.Since(now) >= patience {
 			return r, gaveUp(err, errCallerMoves, !s.doubtful.IsZero())
 		}
 		if !timing.Sleep(ctx, pause) {
@@ -193,7 +200,11 @@ func (s *sending) attempt(ctx context.Context, began time.Time) (r wire.LeanRepl
 	} else if s.request.Tag != "" {
 		takenBy = target.Activation()
 	}
-	r, err = replyIn(target.CallEncoded(ctx, call))
+	encoded, err := target.CallEncoded(ctx, call)
+	if s.mayBeLate && errors.Is(err, active.ErrNobody) {
+		encoded, err = callLate(ctx, target, call, err)
+	}
+	r, err = replyIn(encoded, err)
 	outcome := r.Outcome
 	switch {
 	case err == nil && outcome == wire.Outcome_OUTCOME_ANSWERED:

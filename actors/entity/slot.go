@@ -132,6 +132,17 @@ func (s *slot) warn(why error) {
 	s.unit.role.Logger().Warn("a message to an entity, or its effect on the state, may be lost", slog.String("actor", s.name()), slog.Any("err", why))
 }
 
+// lose is warn for casts, or changes of the actor, that are not stored. During a planned stop they fail its command.
+func (s *slot) lose(items int, why error) {
+	if items == 0 {
+		return
+	}
+	if s.leaving.Load() {
+		s.unit.lost.Add(int64(items))
+	}
+	s.warn(why)
+}
+
 // nameEscaper keeps the name of an entity apart from those of other entities' children, and from those of its own successors.
 var nameEscaper = strings.NewReplacer("%", "%25", "/", "%2F", "#", "%23")
 

@@ -118,6 +118,7 @@ func (s *slot) choose() task {
 	}, s.open, s.queue)
 	s.dirty = s.dirty && what != turn.Resettle
 	s.evicted = s.evicted && e != nil && what != turn.StopActor
+	s.stopping = s.stopping || what == turn.StopActor // from between, the actor ends before next is called again
 	if what == turn.Serve {
 		return task{what: what, job: s.openQueued(i)}
 	}

@@ -69,7 +69,7 @@ func (s *slot) serve(j *job) {
 func (s *slot) prepare(j *job) (msg any, r *refusal) {
 	isOverloaded := j.kind == turn.Call && s.unit.local.tally.IsOverloaded(j.waited())
 	switch {
-	case s.leaving.Load() && j.kind != turn.Cast:
+	case s.leaving.Load() && j.kind != turn.Cast && !s.unit.needsLate(j):
 		return nil, away(ownership.ErrMoving) // its caller can take it to the next unit
 	case j.kind == turn.Call && j.waited() == outcome.Gone:
 		countOutcome(s.unit, s.key, j, outcome.Retryable, errBusy)
@@ -165,7 +165,11 @@ func (s *slot) refuse(j *job, r *refusal) {
 		j.reply(r.reply())
 	case turn.Cast:
 		j.finish(process.MarshalError(r.why))
-		s.warn(r.why)
+		if j.Ran && errors.Is(r.why, ErrCrashed) { // the cast's own fault
+			s.warn(r.why)
+		} else {
+			s.lose(1, r.why)
+		}
 	case turn.Durable, turn.Wake:
 		j.finish(process.MarshalError(r.why))
 		s.undelivered(j, r)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/process"
@@ -126,7 +127,7 @@ func (s *slot) observe(j *job) {
 func (s *slot) isOverdue(j *job) bool {
 	s.unit.mu.Lock()
 	defer s.unit.mu.Unlock()
-	return s.unit.clock() >= s.deadline(j.began, s.unit.grace)
+	return s.unit.clock() >= s.deadline(j.began, s.unit.limits.of(j))
 }
 
 func (s *slot) closeConcluded() {
@@ -177,7 +178,11 @@ func (s *slot) voided(j *job, a turn.Actor) *refusal {
 // requeuePostponed keeps the calls that an actor has left postponed for its successor, in their order.
 func (s *slot) requeuePostponed() {
 	for _, j := range slices.Backward(s.open) {
-		if !j.Closed && j.Postponed {
+		switch {
+		case j.Closed || !j.Postponed:
+		case j.isLate: // the next actor would postpone it again, and stop at once
+			s.refuse(j, away(ownership.ErrMoving))
+		default:
 			s.requeue(j)
 		}
 	}
@@ -201,7 +206,7 @@ func (s *slot) discard(r *refusal) {
 		told = true
 	}
 	if !told && e.refused == nil && !errors.Is(r.why, errRecordChanged) && !errors.Is(r.why, errUndone) {
-		s.warn(r.why)
+		s.lose(1, r.why)
 	}
 	e.discarded = true
 	e.held.close(r.why)

@@ -45,10 +45,8 @@ type unit struct {
 	local   *localGroup
 	uptime  timing.Uptime
 	replyTo *actor.PID // of its replies
+	lateTo  *actor.PID // of its lateDoor
 	unserve func()
-
-	// The time that a key has to leave: for a callback or an answer, and for its queued casts and its Terminate.
-	grace, patience time.Duration
 
 	owner    storage.Owner
 	conn     *storeconn.Conn
@@ -66,16 +64,19 @@ type unit struct {
 	starting sync.Map      // each *Entity that is being spawned, by its name
 	reported sync.Map      // see reportOnce
 	left     chan struct{} // signalled when a leaving slot is gone
+	lost     atomic.Int64  // casts and last changes of actors that a planned stop has not stored
 
-	mu       sync.Mutex
-	slots    map[string]*slot
-	used     list.List       // of the slots that are not about to end, the least recently used first
-	watched  []*slot         // those that are busy, or wait for their actor or for an answer
-	calls    map[uint32]*job // the open calls that have been posted, by their number
-	lastCall uint32
-	stopped  bool
-	mailRev  uint64 // the revision of the dictionary that has the latest durable message of which it was told
-	busiest  busiest.List
+	mu         sync.Mutex
+	slots      map[string]*slot
+	used       list.List       // of the slots that are not about to end, the least recently used first
+	watched    []*slot         // those that are busy, or wait for their actor or for an answer
+	calls      map[uint32]*job // the open calls that have been posted, by their number
+	lastCall   uint32
+	stopped    bool        // the unit takes no further key, except through its lateDoor
+	isDraining bool        // a planned stop has begun
+	limits     leaveLimits // of the keys that have to leave
+	mailRev    uint64      // the revision of the dictionary that has the latest durable message of which it was told
+	busiest    busiest.List
 }
 
 // clock returns the time since the unit has started. It is never zero.
@@ -103,6 +104,11 @@ func (u *unit) slotOf(key string) (*slot, *refusal) {
 	if u.stopped {
 		return nil, away(storeconn.ErrNotActive)
 	}
+	return u.newSlot(key)
+}
+
+// newSlot makes the slot of a key, if the claims allow that.
+func (u *unit) newSlot(key string) (*slot, *refusal) {
 	switch isFinal, why := u.claims.Admit(key, u.conn.Failure()); {
 	case isFinal:
 		return nil, failed(why)

@@ -10,6 +10,11 @@ import (
 
 // HandleEncoded implements doors.Handler.
 func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
+	return u.takeEncoded(from, req, false)
+}
+
+// takeEncoded returns false for anything but a request to an entity.
+func (u *unit) takeEncoded(from process.From, req process.Encoded, isLate bool) bool {
 	if req.Type != wire.RequestType {
 		return false
 	}
@@ -17,13 +22,14 @@ func (u *unit) HandleEncoded(from process.From, req process.Encoded) bool {
 	if err != nil {
 		return false
 	}
-	u.take(from, &r)
+	u.take(from, &r, isLate)
 	return true
 }
 
 // take queues a request for its entity, or refuses it.
-func (u *unit) take(from process.From, r *wire.LeanRequest[[]byte]) {
+func (u *unit) take(from process.From, r *wire.LeanRequest[[]byte], isLate bool) {
 	j := newJob(from, r, u.clock())
+	j.isLate = isLate
 	switch refusal := u.admit(r.Key, j); {
 	case refusal != nil:
 		if refusal.outcome == wire.Outcome_OUTCOME_FAILED {
@@ -43,11 +49,15 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	s := u.slots[string(key)]
-	if s == nil || s.leaving.Load() {
-		var r *refusal
-		if s, r = u.slotOf(string(key)); r != nil {
-			return r
-		}
+	var r *refusal
+	switch {
+	case j.isLate:
+		s, r = u.lateSlotOf(string(key))
+	case s == nil || s.leaving.Load():
+		s, r = u.slotOf(string(key))
+	}
+	if r != nil {
+		return r
 	}
 	if treatment != nil {
 		s.admitTreatment(j, treatment)

@@ -17,10 +17,43 @@ import (
 )
 
 const (
-	maxGrace   = time.Second            // for which the keys of a unit wait for the callback of one of them
-	retireTick = 20 * time.Millisecond  // between two looks at the keys that are leaving
-	claimAgain = 100 * time.Millisecond // after a claim that was not stored
+	maxGrace    = time.Second            // for which the keys of a unit wait for the callback of one of them
+	maxPatience = 30 * time.Second       // for which they wait for its casts and its Terminate, when the copies or the store change
+	retireTick  = 20 * time.Millisecond  // between two looks at the keys that are leaving
+	claimAgain  = 100 * time.Millisecond // after a claim that was not stored
 )
+
+// leaveLimits is the time that a key has once it must leave. Config.Timeout still bounds each callback.
+type leaveLimits struct {
+	grace    time.Duration // for a callback or an answer
+	patience time.Duration // for its casts, for whatever they wait behind, and for its Terminate
+}
+
+// of returns the limit of an open job.
+func (l leaveLimits) of(j *job) time.Duration {
+	if j.kind == turn.Cast {
+		return l.patience
+	}
+	return l.grace
+}
+
+// shortLimits returns the limits after the end of the role, which fit into the stop timeout.
+func (u *unit) shortLimits() leaveLimits {
+	patience := u.stopWithin() / 2
+	return leaveLimits{grace: min(maxGrace, patience), patience: patience}
+}
+
+func countCasts(jobs []*job) (n int) {
+	for _, j := range jobs {
+		if j.kind == turn.Cast {
+			n++
+		}
+	}
+	return n
+}
+
+// hasCasts is called with unit.mu held.
+func (s *slot) hasCasts() bool { return countCasts(s.open) > 0 || countCasts(s.queue) > 0 }
 
 // follow keeps the claim as the specification and a move say. The first claim waits for the store: see storeconn.Rule.
 func (u *unit) follow() error {
@@ -62,8 +95,8 @@ func (u *unit) claim(copies int, move moving.Stored) {
 		return
 	}
 	isOthers := func(key string) bool { return ownership.CopyOf(key, copies) != u.number }
-	leaving := u.dismiss(isOthers)
-	if len(u.retire(u.role, leaving)) > 0 {
+	stuck, isDone := u.vacate(u.role, isOthers)
+	if !isDone {
 		return
 	}
 	u.local.monitor.ForgetWrites(func(key string) bool { return u.claims.Covers(key) && isOthers(key) })
@@ -71,7 +104,6 @@ func (u *unit) claim(copies int, move moving.Stored) {
 		u.local.monitor.ForgetReply()
 		u.attempts.Flush(u.role)
 	}
-	stuck := slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
@@ -136,6 +168,18 @@ func (u *unit) mustHold(s *slot) bool {
 	return !s.closed && u.clock()-s.leftAt < u.Timeout
 }
 
+// vacate returns the abandoned slots of some keys when those keys have no other slots, or false when ctx ends. A key gets a new slot
+// meanwhile for the casts behind an abandoned actor, and for a request through the lateDoor.
+func (u *unit) vacate(ctx context.Context, leaves func(key string) bool) (stuck []*slot, isDone bool) {
+	for leaving := u.dismiss(leaves); len(leaving) > 0; leaving = u.dismiss(leaves) {
+		if len(u.retire(ctx, leaving)) > 0 {
+			return nil, false
+		}
+		stuck = append(stuck, slices.DeleteFunc(leaving, func(s *slot) bool { return !s.abandoned.Load() })...)
+	}
+	return stuck, true
+}
+
 // dismiss lets some keys take no further message. Their queued calls are sent away at once, so that they can go to the next unit.
 func (u *unit) dismiss(leaves func(key string) bool) (leaving []*slot) {
 	var refused []*job
@@ -147,10 +191,11 @@ func (u *unit) dismiss(leaves func(key string) bool) (leaving []*slot) {
 		s.leaving.Store(true)
 		s.unlist()
 		s.queue = slices.DeleteFunc(s.queue, func(j *job) bool {
-			if j.kind == turn.Call {
+			stays := j.kind == turn.Cast || j.isLate
+			if !stays && j.kind == turn.Call {
 				refused = append(refused, j)
 			}
-			return j.kind != turn.Cast
+			return !stays
 		})
 		if s.watchAt != 0 && s.leftAt == 0 { // its time runs from now, wherever it is in the order
 			s.leftAt = u.clock()
@@ -209,7 +254,7 @@ func (u *unit) hurry(slow []*slot) {
 	for _, s := range slow {
 		var dropped []*job
 		u.mu.Lock()
-		if u.clock()-s.leftAt >= u.patience {
+		if u.clock()-s.leftAt >= u.limits.patience {
 			dropped, s.queue = s.queue, nil
 		}
 		u.mu.Unlock()
@@ -225,6 +270,7 @@ func (u *unit) stopWithin() time.Duration {
 func (u *unit) stop() {
 	defer u.end()
 	u.unserve()
+	u.system.ProcessRegistry.Remove(u.lateTo)
 	u.quit()
 	if u.role.HeldUntil().IsZero() {
 		u.end()
@@ -233,13 +279,16 @@ func (u *unit) stop() {
 	defer cancel()
 	u.mu.Lock()
 	u.stopped = true
+	u.limits = u.shortLimits()
 	u.mu.Unlock()
 	var abandoned []abandonment
 	remaining := u.retire(ctx, u.dismiss(func(string) bool { return true }))
 	u.mu.Lock()
 	for _, s := range remaining {
 		if !s.closed && !s.abandoned.Load() {
-			abandoned = append(abandoned, u.abandon(s))
+			a := u.abandon(s)
+			a.wasStopping = true
+			abandoned = append(abandoned, a)
 		}
 	}
 	u.mu.Unlock()
@@ -249,6 +298,9 @@ func (u *unit) stop() {
 	}
 	for _, a := range abandoned {
 		a.tell()
+	}
+	if lost := (*drain)(u).Lost(); lost > 0 {
+		u.role.Logger().Error("the unit has stopped without storing some casts, or what entities changed as they ended", slog.Int("items", lost))
 	}
 	u.local.monitor.ForgetWrites(u.claims.Covers)
 	u.attempts.Flush(ctx)

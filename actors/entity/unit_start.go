@@ -19,6 +19,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
 	"github.com/gendac/gendac/gdict"
@@ -53,8 +54,7 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 		left:   make(chan struct{}, 1), slots: map[string]*slot{}, calls: map[uint32]*job{},
 	}
 	mayFollowDeath := s.Kind != app.Takeover && u.dict.View().IsKey(u.keys.Unit(number))
-	u.patience = u.stopWithin() / 2
-	u.grace = min(maxGrace, u.patience)
+	u.limits = leaveLimits{grace: u.shortLimits().grace, patience: maxPatience}
 	u.props = u.entityProps(a.props)
 	u.life, u.end = context.WithCancel(context.Background())
 	u.deliveries = storeconn.ForDelivery(u.life)
@@ -63,6 +63,8 @@ func startUnit(role *app.Context, s app.Start, a *application) (*unit, error) {
 	u.join(mayFollowDeath)
 	context.AfterFunc(role, u.quit)
 	u.unserve = doors.Serve(u.system, role.Instance(), role.Epoch(), u)
+	u.lateTo, _ = u.system.ProcessRegistry.Add((*lateDoor)(u), doors.ID(role.Instance(), role.Epoch())+lateSuffix)
+	departure.Of(role).SetTree((*drain)(u))
 	role.Go(u.conn.Run)
 	role.Go(u.follow)
 	role.Go(u.attempts.Run)
@@ -85,7 +87,7 @@ func (u *unit) connect() {
 		CheckTypes: func() error { return checkTypes(u.app.contract, u.dict, u.group) },
 		Recovered:  func() { u.local.scanner.Poke() },
 		GiveUp: func(why error) {
-			u.app.givenUp.Store(activeOn{u.system, u.role.Instance()}, departure{time.Now(), why})
+			u.app.givenUp.Store(activeOn{u.system, u.role.Instance()}, surrender{time.Now(), why})
 			u.role.Fail(why)
 		},
 		Pending: func(ctx context.Context, group string, tags []string) ([]string, error) {

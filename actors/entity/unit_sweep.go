@@ -7,7 +7,6 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
-	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
@@ -51,9 +50,9 @@ func (u *unit) expire() time.Duration {
 	u.mu.Lock()
 	now, next := u.clock(), u.Timeout
 	for _, s := range slices.Clone(u.watched) {
-		limit := u.grace
-		if s.stopping {
-			limit = u.patience
+		limit := u.limits.grace
+		if s.leftAt != 0 && (s.stopping || s.hasCasts()) {
+			limit = u.limits.patience
 		}
 		if since := time.Duration(s.since.Load()); since != 0 {
 			left := s.deadline(since, limit) - now
@@ -67,7 +66,7 @@ func (u *unit) expire() time.Duration {
 			next = min(next, left)
 		}
 		for _, j := range s.open {
-			if left := s.deadline(j.began, u.grace) - now; left > 0 {
+			if left := s.deadline(j.began, u.limits.of(j)) - now; left > 0 {
 				next = min(next, left)
 			} else {
 				s.dirty = true
@@ -87,12 +86,13 @@ func (u *unit) expire() time.Duration {
 type abandonment struct {
 	slot         *slot
 	open, queued []*job
+	wasStopping  bool // what the actor changes as it ends is not stored
 }
 
-// abandon takes a slot out of the unit, because nothing can interrupt its goroutine. A new slot gets the key and the queue, unless the
-// key has to leave. It is called with mu held.
+// abandon takes a slot out of the unit, because nothing can interrupt its goroutine. A new slot gets the key and the queue. If the
+// key has to leave, that is only for the sake of casts, and while the role is held. It is called with mu held.
 func (u *unit) abandon(s *slot) abandonment {
-	a := abandonment{slot: s, open: slices.Clone(s.open)}
+	a := abandonment{slot: s, open: slices.Clone(s.open), wasStopping: s.stopping}
 	s.abandoned.Store(true)
 	if pid := s.actor.Load(); pid != nil { // a successor reports its own lapses
 		supervisor.DismissLapses(u.system, pid.GetId())
@@ -106,11 +106,12 @@ func (u *unit) abandon(s *slot) abandonment {
 	queue := slices.DeleteFunc(s.queue, func(j *job) bool { return j.letter != nil })
 	s.queue = nil
 	s.wake()
-	if s.leaving.Load() {
+	if s.leaving.Load() && (countCasts(queue) == 0 || u.role.Err() != nil) {
 		a.queued = queue
 		return a
 	}
-	successor := &slot{unit: u, key: s.key, queue: queue, at: s.at, messages: s.messages}
+	successor := &slot{unit: u, key: s.key, queue: queue, at: s.at, messages: s.messages, leftAt: s.leftAt}
+	successor.leaving.Store(s.leaving.Load())
 	for _, j := range queue {
 		j.slot = successor
 	}
@@ -152,6 +153,10 @@ func (a abandonment) tell() {
 			s.endAttempt(j.letter, uncertain(errStuck))
 		}
 	}
+	s.lose(countCasts(a.open), errStuck)
+	if a.wasStopping {
+		s.lose(1, errStuck)
+	}
 	s.dropQueued(a.queued)
 }
 
@@ -160,9 +165,7 @@ func (s *slot) dropQueued(jobs []*job) {
 	for _, j := range jobs {
 		j.reply(away(ownership.ErrMoving).reply())
 	}
-	if slices.ContainsFunc(jobs, func(j *job) bool { return j.kind == turn.Cast }) {
-		s.warn(ownership.ErrMoving)
-	}
+	s.lose(countCasts(jobs), ownership.ErrMoving)
 }
 
 func (u *unit) evictIdle() (evicted int) {
