@@ -27,8 +27,9 @@ type chore struct {
 	Number int
 	Takes  time.Duration
 	Panics bool
-	Via    []string // the keys that the handler passes a further chore on to, one through the other
-	Tells  bool     // the first of them is told, and not asked
+	Via    []string      // the keys that the handler passes a further chore on to, one through the other
+	Then   time.Duration // what that chore takes
+	Tells  bool          // the first of them is told, and not asked
 }
 
 // choreNotes is the state of a labourer.
@@ -111,7 +112,7 @@ func (l *labourer) HandleCall(_ *genserver.Context, _ genserver.From, req any) g
 	if len(c.Via) > 0 {
 		ctx, cancel := context.WithTimeout(l.self.Context(), 20*time.Second)
 		defer cancel()
-		_ = l.quarry.send(ctx, l.self.Group("quarry"), c.Via[0], chore{Via: c.Via[1:]}, c.Tells)
+		_ = l.quarry.send(ctx, l.self.Group("quarry"), c.Via[0], chore{Takes: c.Then, Via: c.Via[1:]}, c.Tells)
 	}
 	l.notes.Done = append(l.notes.Done, c.Number)
 	return genserver.Reply(choreNotes{})
@@ -183,7 +184,7 @@ var plannedStops = []plannedStop{
 }
 
 // inQuarry runs a scene on a member that does not have the unit quarry/1, which from has.
-func inQuarry(t *testing.T, q *quarry, batch bool, scene func(client, from *Member, labourers *entity.Group)) {
+func inQuarry(t *testing.T, q *quarry, c entity.Config, scene func(client, from *Member, labourers *entity.Group)) {
 	t.Helper()
 	s, err := spec.Parse([]byte(`
 cluster: quarry
@@ -196,7 +197,7 @@ groups: [{name: quarry, copies: 5, run: [labourer], standby: 1}]
 	}
 	q.accepted, q.ends = map[string][]int{}, map[string]int{}
 	props := genserver.Props(func() genserver.Server { return &labourer{quarry: q} })
-	apps := app.Registry{"labourer": entity.OfProps("", props, entity.Config{Batch: batch}).App()}
+	apps := app.Registry{"labourer": entity.OfProps("", props, c).App()}
 	var begun, done atomic.Bool
 	Run(t, s, apps, Replay("seed 1\n"), Within(50*time.Second), Load(time.Second, func(_ context.Context, m *Member) {
 		first, _ := m.Active("quarry/1")
@@ -240,7 +241,7 @@ func TestAPlannedStopOfEntitiesLosesNothingInSilence(t *testing.T) {
 			q := &quarry{endTakes: []time.Duration{0, 10 * time.Millisecond, 4 * time.Second}[d.IntN(3)]}
 			isTooLong := stop.isCommand && int(seed)/len(plannedStops)%3 == 1
 			nests := q.endTakes < time.Second && stop.name != "copies" && stop.name != "halt"
-			inQuarry(t, q, d.IntN(2) == 0, func(client, from *Member, labourers *entity.Group) {
+			inQuarry(t, q, entity.Config{Batch: d.IntN(2) == 0}, func(client, from *Member, labourers *entity.Group) {
 				ctx, cancel := context.WithTimeout(context.Background(), 45*time.Second)
 				defer cancel()
 				keys := []string{keyInFirstUnit("a"), keyInFirstUnit("b"), "c", "d", "e", "f"}
@@ -273,35 +274,61 @@ func TestAPlannedStopOfEntitiesLosesNothingInSilence(t *testing.T) {
 	}
 }
 
-// The handlers of other units keep calling and telling a key that has a short backlog.
+// The handlers of other units keep calling and telling one key, while another has a short backlog.
 func TestOutsideMailDoesNotProlongTheStopOfEntities(t *testing.T) {
 	q := &quarry{}
-	inQuarry(t, q, false, func(client, from *Member, labourers *entity.Group) {
+	inQuarry(t, q, entity.Config{}, func(client, from *Member, labourers *entity.Group) {
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		var senders sync.WaitGroup
 		busy := keyInFirstUnit("busy")
+		_ = q.send(ctx, labourers, keyInFirstUnit("a"), chore{Takes: 2 * time.Second}, true)
 		for i := range 8 {
 			senders.Go(func() {
 				for key := fmt.Sprint("outside", i); ctx.Err() == nil && entity.Unit("quarry", key, 5) != "quarry/1"; time.Sleep(100 * time.Millisecond) {
-					_ = q.send(context.Background(), labourers, key, chore{Via: []string{busy}, Tells: i%2 == 0}, false)
+					_ = q.send(context.Background(), labourers, key, chore{Via: []string{busy}, Then: 100 * time.Millisecond, Tells: i%2 == 0}, false)
 				}
 			})
 		}
-		_ = q.send(ctx, labourers, busy, chore{Takes: 2 * time.Second}, true)
-		time.Sleep(time.Second)
 		began := time.Now()
-		if err := plannedStops[1].do(ctx, client, from); err != nil || time.Since(began) > 1500*time.Millisecond {
+		if err := plannedStops[1].do(ctx, client, from); err != nil || time.Since(began) > 3*time.Second {
 			t.Errorf("the move has taken %v: %v", time.Since(began), err)
-		}
-		began = time.Now()
-		if err := plannedStops[1].do(ctx, client, from); err != nil || time.Since(began) > 200*time.Millisecond {
-			t.Errorf("the move without a backlog has taken %v: %v", time.Since(began), err)
 		}
 		cancel()
 		senders.Wait()
-		time.Sleep(time.Second)
+		time.Sleep(10 * time.Second)
+		began = time.Now()
+		if err := plannedStops[1].do(context.Background(), client, from); err != nil || time.Since(began) > 200*time.Millisecond {
+			t.Errorf("the move of an idle unit has taken %v: %v", time.Since(began), err)
+		}
 		if missing := q.missing(t, labourers); missing > 0 || len(q.errs) > 0 {
 			t.Errorf("%d of %d are missing; errors: %v", missing, q.last, q.errs)
+		}
+	})
+}
+
+func TestAHungHandlerCostsAMoveOnlyItsOwnCast(t *testing.T) {
+	q := &quarry{}
+	inQuarry(t, q, entity.Config{Timeout: 2 * time.Second}, func(client, from *Member, labourers *entity.Group) {
+		for _, takes := range []time.Duration{5 * time.Second, time.Second, time.Second} {
+			_ = q.send(context.Background(), labourers, keyInFirstUnit("a"), chore{Takes: takes}, true)
+		}
+		err := plannedStops[1].do(context.Background(), client, from)
+		if missing := q.missing(t, labourers); missing != 1 || countedIn(err) != 1 {
+			t.Errorf("%d are missing, and the move has said: %v", missing, err)
+		}
+	})
+}
+
+func TestACastWaitsForAnotherUnitOfItsMemberToMove(t *testing.T) {
+	q := &quarry{endTakes: time.Second}
+	inQuarry(t, q, entity.Config{}, func(client, from *Member, labourers *entity.Group) {
+		for i := range 40 { // some are in other units of that member
+			key := fmt.Sprint("inner", i)
+			_ = q.send(context.Background(), labourers, key, chore{}, false)
+			_ = q.send(context.Background(), labourers, keyInFirstUnit(key), chore{Takes: 500 * time.Millisecond, Via: []string{key}}, true)
+		}
+		if err := plannedStops[0].do(context.Background(), client, from); err != nil || len(q.errs) > 0 || q.missing(t, labourers) > 0 {
+			t.Errorf("the drain has said: %v; requests have failed with: %v", err, q.errs)
 		}
 	})
 }
