@@ -62,7 +62,7 @@ type sending struct {
 	attempted time.Time         // when the latest attempt began
 	doubtful  time.Time         // when the first attempt began that may have been handled
 	lostAt    active.Activation // the first one that has taken the request and has not answered
-	mayBeLate bool              // it may use the lateDoor of a unit that is stopping
+	mayBeLate bool              // the request may use the lateDoor of a unit that is stopping
 	lastLost  string            // the latest one whose member was lost meanwhile; only for a request with a tag
 }
 

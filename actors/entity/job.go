@@ -21,7 +21,7 @@ import (
 type request struct {
 	kind   turn.Way
 	starts uint8 // actors that were started for it
-	isLate bool  // it has come through the lateDoor
+	isLate bool  // the request has come through the lateDoor
 
 	from        process.From
 	id, name    string // name is the type of body

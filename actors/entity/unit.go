@@ -45,7 +45,7 @@ type unit struct {
 	local   *localGroup
 	uptime  timing.Uptime
 	replyTo *actor.PID // of its replies
-	lateTo  *actor.PID // of its lateDoor
+	lateTo  *actor.PID // the PID of the lateDoor
 	unserve func()
 
 	owner    storage.Owner
@@ -74,7 +74,7 @@ type unit struct {
 	lastCall   uint32
 	stopped    bool        // the unit takes no further key, except through its lateDoor
 	isDraining bool        // a planned stop has begun
-	limits     leaveLimits // of the keys that have to leave
+	limits     leaveLimits // the time that keys have to leave
 	mailRev    uint64      // the revision of the dictionary that has the latest durable message of which it was told
 	busiest    busiest.List
 }

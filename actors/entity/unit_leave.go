@@ -18,15 +18,15 @@ import (
 
 const (
 	maxGrace    = time.Second            // for which the keys of a unit wait for the callback of one of them
-	maxPatience = 30 * time.Second       // for which they wait for its casts and its Terminate, when the copies or the store change
+	maxPatience = 30 * time.Second       // leaveLimits.patience when the copies or the store change
 	retireTick  = 20 * time.Millisecond  // between two looks at the keys that are leaving
 	claimAgain  = 100 * time.Millisecond // after a claim that was not stored
 )
 
 // leaveLimits is the time that a key has once it must leave. Config.Timeout still bounds each callback.
 type leaveLimits struct {
-	grace    time.Duration // for a callback or an answer
-	patience time.Duration // for its casts, for whatever they wait behind, and for its Terminate
+	grace    time.Duration // the time for a callback or an answer
+	patience time.Duration // the time for casts, for whatever they wait behind, and for Terminate
 }
 
 // of returns the limit of an open job.

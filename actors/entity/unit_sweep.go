@@ -86,7 +86,7 @@ func (u *unit) expire() time.Duration {
 type abandonment struct {
 	slot         *slot
 	open, queued []*job
-	wasStopping  bool // what the actor changes as it ends is not stored
+	wasStopping  bool // the last changes of the actor are lost
 }
 
 // abandon takes a slot out of the unit, because nothing can interrupt its goroutine. A new slot gets the key and the queue. If the
