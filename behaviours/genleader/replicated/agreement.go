@@ -20,6 +20,8 @@ import (
 //     may have applied entries without those parts.
 //  7. A replica that has applied entries without a part of the state in effect compares its digests all the same. So it differs, unless that
 //     part is empty, until the state of 6 comes. If all replicas have crashed into such a release, none stores a state that lacks writes.
+//  8. A replica of gendac 0.8 undoes no panic. So panics are undone from the entry at which no replica is of that release, and until one turns
+//     up again. The state of 6 then replaces whatever that replica has made of the entries in between.
 type agreement struct {
 	own      types
 	inEffect types // zero until the log has some
@@ -41,6 +43,8 @@ type types struct {
 
 	History    []uint64 `json:"history,omitempty"`     // the hashes of the request types that have led to Request, the oldest first
 	RolledBack []*part  `json:"rolled_back,omitempty"` // the request types of History to which some replicas have returned
+
+	UndoesPanics bool `json:"undoes_panics,omitempty"` // see history
 }
 
 func (t types) bytes() []byte {
@@ -54,7 +58,8 @@ func parseTypes(data []byte) (t types) {
 }
 
 func agreementOf[S, Req any]() agreement {
-	a := agreement{own: parseTypes(types{State: partOf(reflect.TypeFor[S](), nil), Request: partOf(reflect.TypeFor[Req](), nil)}.bytes())}
+	own := types{State: partOf(reflect.TypeFor[S](), nil), Request: partOf(reflect.TypeFor[Req](), nil), UndoesPanics: true}
+	a := agreement{own: parseTypes(own.bytes())}
 	a.TakeTypes(nil)
 	return a
 }
@@ -97,6 +102,7 @@ func (a *agreement) NextTypes(others [][]byte) (_ []byte, needsState bool) {
 		return basis.succeededBy(a.own).bytes(), a.digested != nil || !a.hasDigested
 	}
 	next := basis.beside(a.own)
+	next.UndoesPanics = a.inEffect.UndoesPanics
 	for _, data := range others {
 		other := parseTypes(data)
 		next = next.beside(other)
@@ -114,12 +120,16 @@ func (t types) succeededBy(release types) types {
 	if at := slices.Index(history, hash); at >= 0 {
 		history = history[:at]
 	}
-	return types{State: release.State, Request: release.Request.after(t.Request), History: append(slices.Clip(history), hash)}
+	return types{
+		State: release.State, Request: release.Request.after(t.Request), History: append(slices.Clip(history), hash),
+		UndoesPanics: release.UndoesPanics,
+	}
 }
 
 // beside returns the types in effect while only some replicas run a release.
 func (t types) beside(release types) types {
 	t.State = t.State.sharedWith(release.State)
+	t.UndoesPanics = t.UndoesPanics && release.UndoesPanics
 	hash := release.Request.hash()
 	isRolledBack := slices.Contains(t.History, hash) && !t.Request.isWithin(release.Request)
 	if isRolledBack && !slices.ContainsFunc(t.RolledBack, func(p *part) bool { return p.hash() == hash }) {

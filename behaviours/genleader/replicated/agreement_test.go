@@ -250,3 +250,25 @@ func TestTheLeadersStateReplacesTheOthersWhenAllGainOrLoseAField(t *testing.T) {
 		}
 	}
 }
+
+func TestPanicsAreUndoneOnlyWhileEveryReplicaCan(t *testing.T) {
+	leader, wider := agreementOf[struct{ Add int }, int](), agreementOf[Wide, int]()
+	old := leader.own
+	old.UndoesPanics = false
+	for i, step := range []struct {
+		others             [][]byte
+		undoes, needsState bool
+	}{
+		{others: [][]byte{wider.Types()}}, // a replica without a link may be of 0.8
+		{others: [][]byte{old.bytes()}, needsState: true},
+		{undoes: true},
+		{others: [][]byte{wider.Types()}, undoes: true, needsState: true},
+		{others: [][]byte{old.bytes()}, needsState: true},
+	} {
+		next, needsState := leader.NextTypes(step.others)
+		leader.TakeTypes(next)
+		if leader.inEffect.UndoesPanics != step.undoes || needsState != step.needsState {
+			t.Errorf("step %d: the types are %s, and needsState is %v", i, next, needsState)
+		}
+	}
+}

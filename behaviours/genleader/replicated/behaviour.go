@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -28,6 +29,8 @@ type behaviour[S, Req, Reply any] struct {
 	group     ledger.Group
 	leader    leadership
 	unknown   unknownFields
+	history   history
+	repeats   repeats
 
 	mu    sync.RWMutex
 	state *S
@@ -48,9 +51,19 @@ var _ interface {
 } = (*behaviour[int, int, int])(nil)
 
 func newBehaviour[S, Req, Reply any](versions []version[S, Req, Reply], onDown func(genleader.Member) Req) *behaviour[S, Req, Reply] {
-	b := &behaviour[S, Req, Reply]{agreement: agreementOf[S, Req](), versions: versions, onDown: onDown, state: new(S)}
-	b.requests, b.replies, b.callers = codecOf[Req](), codecOf[Reply](), newCallers()
+	b := blankBehaviour(versions)
+	b.agreement, b.onDown = agreementOf[S, Req](), onDown
 	b.leader.nextSweep = time.Now()
+	return b
+}
+
+// blankBehaviour has the state with which a group begins, and what step needs. It has no types in effect, and so undoes nothing.
+func blankBehaviour[S, Req, Reply any](versions []version[S, Req, Reply]) *behaviour[S, Req, Reply] {
+	b := &behaviour[S, Req, Reply]{versions: versions, state: new(S)}
+	if state := reflect.ValueOf(b.state).Elem(); state.Kind() == reflect.Map {
+		state.Set(reflect.MakeMap(state.Type()))
+	}
+	b.requests, b.replies, b.callers = codecOf[Req](), codecOf[Reply](), newCallers()
 	b.attendance.reset(nil)
 	return b
 }
@@ -77,25 +90,45 @@ func (b *behaviour[S, Req, Reply]) CanCompare() bool {
 	return b.hasDigested && (b.hasTypes() || b.unknown.stored == nil)
 }
 
+// A place is where in the log a broadcast is applied.
+type place struct {
+	index    uint64
+	version  int
+	logger   *slog.Logger
+	isUndone bool // the entry is applied again, and its function is left out
+}
+
 func (b *behaviour[S, Req, Reply]) FromLeader(e *genleader.Election, msg []byte) []byte {
+	at, began := place{index: e.Index(), version: e.Version(), logger: e.Logger()}, time.Now()
+	b.history.add(at, msg)
+	result := b.step(at, msg)
+	b.history.work += time.Since(began)
+	if b.history.needsCheckpoint() {
+		b.tryCheckpoint()
+	}
+	return result
+}
+
+// step applies a broadcast, and calls the function at most once.
+func (b *behaviour[S, Req, Reply]) step(at place, msg []byte) []byte {
 	sent := parseBroadcast(msg)
 	b.agenda.Time = max(b.agenda.Time, sent.time)
 	if v, index, isCommand := parseCommand(sent.body); isCommand {
-		return b.carryOut(e, sent.id, v, index)
+		return b.carryOut(at, sent.id, v, index)
 	}
 	if w := b.agenda.Waiters[sent.id.takesBack()]; w != nil {
 		w.Unconfirmed = false
 		b.attendance.update(sent.id.takesBack(), w)
 	}
-	reply, err := b.apply(e, sent.caller, sent.body)
+	reply, err := b.apply(at, sent.caller, sent.body)
 	if err != nil {
-		b.disown(e.Index())
+		b.disown(at.index)
 	}
 	switch {
 	case sent.id != thinCall && !b.callers.owns(sent.id):
 		return nil
-	case err == nil && b.agenda.Waiters[e.Index()] != nil:
-		return waitResult(e.Index())
+	case err == nil && b.agenda.Waiters[at.index] != nil:
+		return waitResult(at.index)
 	}
 	return b.result(sent.id, reply, err)
 }
@@ -109,13 +142,13 @@ func (b *behaviour[S, Req, Reply]) disown(index uint64) {
 }
 
 // carryOut applies a command: see waiter.
-func (b *behaviour[S, Req, Reply]) carryOut(e *genleader.Election, id callID, v verb, index uint64) (result []byte) {
+func (b *behaviour[S, Req, Reply]) carryOut(at place, id callID, v verb, index uint64) (result []byte) {
 	switch w := b.agenda.Waiters[index]; {
 	case v == timerVerb:
 		if t, has := b.agenda.firstTimer(); has && !t.At.After(time.Unix(0, b.agenda.Time)) {
 			b.agenda.cancelTimer(t.name)
-			if _, err := b.apply(e, genleader.Member{}, t.Request); err != nil {
-				e.Logger().Warn("the request of a timer has failed", slog.String("key", t.name), slog.Any("err", err))
+			if _, err := b.apply(at, genleader.Member{}, t.Request); err != nil {
+				at.logger.Warn("the request of a timer has failed", slog.String("key", t.name), slog.Any("err", err))
 			}
 		}
 		return nil
@@ -133,39 +166,64 @@ func (b *behaviour[S, Req, Reply]) carryOut(e *genleader.Election, id callID, v 
 		delete(b.agenda.Waiters, index)
 		b.attendance.update(index, nil)
 		if !w.Collected {
-			b.giveUp(e, w.Caller, w.IfGivenUp)
+			b.giveUp(at, w.Caller, w.IfGivenUp)
 		}
 	}
 	return []byte{noWaiterTag}
 }
 
 // giveUp applies the request of a caller that has taken no answer.
-func (b *behaviour[S, Req, Reply]) giveUp(e *genleader.Election, caller genleader.Member, request []byte) {
-	if _, err := b.apply(e, caller, request); err != nil {
-		e.Logger().Warn("the request for a caller that has given up has failed", slog.String("member", caller.Name), slog.Any("err", err))
+func (b *behaviour[S, Req, Reply]) giveUp(at place, caller genleader.Member, request []byte) {
+	if _, err := b.apply(at, caller, request); err != nil {
+		at.logger.Warn("the request for a caller that has given up has failed", slog.String("member", caller.Name), slog.Any("err", err))
 	}
-	b.disown(e.Index())
+	b.disown(at.index)
 }
 
-// apply ends the group on a member that cannot read a request, because the others apply it.
-func (b *behaviour[S, Req, Reply]) apply(e *genleader.Election, caller genleader.Member, body []byte) (reply Reply, err error) {
+// apply calls the function, and undoes it after a panic. Readers see no state in between.
+func (b *behaviour[S, Req, Reply]) apply(at place, caller genleader.Member, body []byte) (reply Reply, err error) {
+	if at.isUndone {
+		return reply, errUndone
+	}
+	undoes := b.inEffect.UndoesPanics
+	if undoes && b.versions[at.version-1].plain != nil {
+		if err := b.repeats.knownPanic(at.version, body); err != nil {
+			b.history.markLatestUndone()
+			return reply, err
+		}
+	}
 	var request Req
-	if err := decode(body, &request); err != nil {
-		panic(fmt.Errorf("replicated: this program cannot read the request of entry %d: %w", e.Index(), err))
+	if err := decode(body, &request); err != nil { // the other members apply it, so this one ends
+		panic(fmt.Errorf("replicated: this program cannot read the request of entry %d: %w", at.index, err))
 	}
 	b.hasAppliedInPart = !b.hasDigested
-	version := b.versions[e.Version()-1]
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	reply, panicked, err := b.callFunction(at, caller, request)
+	if panicked && undoes {
+		began := time.Now()
+		b.undo()
+		b.repeats.undone(at.version, body, err, time.Since(began))
+	} else {
+		b.repeats.applied(body)
+	}
+	b.announceWaiters()
+	return reply, err
+}
+
+func (b *behaviour[S, Req, Reply]) callFunction(at place, caller genleader.Member, request Req) (reply Reply, panicked bool, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = &process.PanicError{Value: v, Stack: process.TakeStack()}
-			e.Logger().Error("apply panicked", slog.Any("reason", v), slog.String("stack", string(debug.Stack())))
-			b.notePanic(e.Version(), e.Index(), v)
+			panicked, err = true, &process.PanicError{Value: v, Stack: process.TakeStack()}
+			at.logger.Error("apply panicked", slog.Any("reason", v), slog.String("stack", string(debug.Stack())))
+			b.notePanic(at.version, at.index, v)
 		}
 	}()
-	if version.plain != nil {
-		return version.plain(b.state, request)
+	if version := b.versions[at.version-1]; version.plain != nil {
+		reply, err = version.plain(b.state, request)
+	} else {
+		entry := &Entry[Req, Reply]{Index: at.index, Time: time.Unix(0, b.agenda.Time).UTC(), Caller: caller, of: &b.machine}
+		reply, err = version.ofEntry(entry, b.state, request)
 	}
-	return version.ofEntry(&Entry[Req, Reply]{Index: e.Index(), Time: time.Unix(0, b.agenda.Time).UTC(), Caller: caller, of: &b.machine}, b.state, request)
+	return reply, false, err
 }

@@ -30,6 +30,15 @@ type machine[Req, Reply any] struct {
 	callers    *callers
 	agenda     agenda
 	attendance attendance
+	changed    []uint64 // the waiters that the running function has made or answered
+}
+
+// announceWaiters tells attendance what a function has done to waiters, once that can no longer be undone.
+func (m *machine[Req, Reply]) announceWaiters() {
+	for _, index := range m.changed {
+		m.attendance.update(index, m.agenda.Waiters[index])
+	}
+	m.changed = m.changed[:0]
 }
 
 func (e *Entry[Req, Reply]) encode(request Req) []byte {
@@ -45,14 +54,14 @@ func (e *Entry[Req, Reply]) encode(request Req) []byte {
 // Either the caller takes the answer, or the request ifGivenUp is applied once. A caller gives up when its context ends, when its process ends,
 // when the version is undone, and after ten seconds without contact to the leader. If it has left unnoticed, or the answer was lost on its way,
 // ifGivenUp comes after Answer, and has to take back what that has granted.
-// IfGivenUp also follows if nobody has called, or if the function returns an error.
+// IfGivenUp also follows if nobody has called, or if the function returns an error. A panic takes Wait back.
 func (e *Entry[Req, Reply]) Wait(ifGivenUp Req) {
 	a := &e.of.agenda
 	if a.Waiters == nil {
 		a.Waiters = map[uint64]*waiter{}
 	}
 	a.Waiters[e.Index] = &waiter{Caller: e.Caller, IfGivenUp: e.encode(ifGivenUp)}
-	e.of.attendance.update(e.Index, a.Waiters[e.Index])
+	e.of.changed = append(e.of.changed, e.Index)
 }
 
 // Answer ends the wait of the call at an index with a reply, or with an error if that is not nil. The error works with errors.Is, but loses its
@@ -63,7 +72,7 @@ func (e *Entry[Req, Reply]) Answer(index uint64, reply Reply, err error) bool {
 		return false
 	}
 	w.Result = e.of.result(thinCall, reply, err)
-	e.of.attendance.update(index, w)
+	e.of.changed = append(e.of.changed, index)
 	return true
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
@@ -60,30 +61,67 @@ func (b *behaviour[S, Req, Reply]) withUnknown(state []byte) ([]byte, error) {
 // Snapshot fails if it would lose the value of an unknown field. Unlike an entity's turn, an applied request cannot be refused for that. But
 // without a snapshot the disk keeps the former one and the log, from which a release with the field gets every value.
 func (b *behaviour[S, Req, Reply]) Snapshot() (genleader.Image, error) {
+	present, err := b.checkpoint()
+	if err != nil {
+		return nil, err
+	}
+	whole, err := b.withUnknown(present.state)
+	if err != nil {
+		return nil, &ledger.DroppedFieldsError{Doubt: err, Without: present.image()}
+	}
+	return encoded{whole, present.appendix}.image(), nil
+}
+
+// encoded is the two lines of an image.
+type encoded struct{ state, appendix []byte }
+
+func (e encoded) image() genleader.Image {
+	if e.appendix == nil {
+		return bytes.NewReader(e.state)
+	}
+	return bytes.NewReader(slices.Concat(e.state, []byte("\n"), e.appendix))
+}
+
+// encode leaves out the unknown fields.
+func (b *behaviour[S, Req, Reply]) encode() (e encoded, err error) {
 	more := appendix{agenda: b.agenda}
-	known, err := codecOf[S]().lenient(b.state)
+	e.state, err = codecOf[S]().lenient(b.state)
 	if err == nil {
 		more.Shared, err = sharingOf(b.state)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("replicated: the state: %w", err)
+		return e, fmt.Errorf("replicated: the state: %w", err)
 	}
-	line, err := json.Marshal(more)
-	if err != nil {
-		return nil, err
+	e.appendix, err = json.Marshal(more)
+	if string(e.appendix) == "{}" {
+		e.appendix = nil
 	}
-	whole, err := b.withUnknown(known)
-	if err != nil {
-		return nil, &ledger.DroppedFieldsError{Doubt: err, Without: imageOf(known, line)}
-	}
-	return imageOf(whole, line), nil
+	return e, err
 }
 
-func imageOf(state, appendix []byte) genleader.Image {
-	if string(appendix) != "{}" {
-		state = append(append(state, '\n'), appendix...)
+// decoded is what an image has.
+type decoded[S any] struct {
+	state   *S
+	agenda  agenda
+	unknown unknownFields
+}
+
+func decodeImage[S any](e encoded) (decoded[S], error) {
+	state, more, unknown := new(S), appendix{}, unknownFields{}
+	hasUnknown, err := decodeKnown(e.state, state)
+	if err == nil && hasUnknown {
+		unknown.stored = e.state
+		unknown.known, err = codecOf[S]().lenient(state)
 	}
-	return bytes.NewReader(state)
+	if err == nil && e.appendix != nil {
+		err = json.Unmarshal(e.appendix, &more)
+	}
+	if err != nil {
+		return decoded[S]{}, fmt.Errorf("replicated: this program cannot read the state: %w", err)
+	}
+	more.Shared.restore(state)
+	more.sortTimers()
+	return decoded[S]{state, more.agenda, unknown}, nil
 }
 
 func (b *behaviour[S, Req, Reply]) Restore(r io.Reader) (install func(), err error) {
@@ -91,26 +129,19 @@ func (b *behaviour[S, Req, Reply]) Restore(r io.Reader) (install func(), err err
 	if err != nil {
 		return nil, err
 	}
-	data, line, hasAppendix := bytes.Cut(data, []byte("\n"))
-	state, more, unknown := new(S), appendix{}, unknownFields{}
-	hasUnknown, err := decodeKnown(data, state)
-	if err == nil && hasUnknown {
-		unknown.stored = data
-		unknown.known, err = codecOf[S]().lenient(state)
-	}
-	if err == nil && hasAppendix {
-		err = json.Unmarshal(line, &more)
-	}
+	var lines encoded
+	lines.state, lines.appendix, _ = bytes.Cut(data, []byte("\n"))
+	read, err := decodeImage[S](lines)
 	if err != nil {
-		return nil, fmt.Errorf("replicated: this program cannot read the state: %w", err)
+		return nil, err
 	}
-	more.Shared.restore(state)
-	more.sortTimers()
 	return func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.state, b.agenda, b.unknown = state, more.agenda, unknown
+		b.state, b.agenda, b.unknown = read.state, read.agenda, read.unknown
 		b.hasAppliedInPart = false
 		b.attendance.reset(b.agenda.Waiters)
+		b.history.begin(lines)
+		b.repeats.latest = failedRequest{}
 	}, nil
 }

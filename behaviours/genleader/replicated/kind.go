@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -67,9 +66,6 @@ func newKind[S, Req, Reply any](name string) *Kind[S, Req, Reply] {
 	k.Kind = genleader.Of(name, func() genleader.Behaviour {
 		b := newBehaviour(k.versions, k.onDown)
 		b.questions, b.consents = k.questions, k.Accept
-		if state := reflect.ValueOf(b.state).Elem(); state.Kind() == reflect.Map {
-			state.Set(reflect.MakeMap(state.Type()))
-		}
 		return b
 	})
 	return k
@@ -99,9 +95,9 @@ func (k *Kind[S, Req, Reply]) state(ctx context.Context, system *actor.ActorSyst
 	return s, nil
 }
 
-// Call has every replica apply a request, and returns the result. By then a majority has the request. A panic of apply is returned as a
-// *process.PanicError, and logged. A request of more than 4 MiB is refused. On a thin member, an error of apply keeps its text and works with
-// errors.Is, but loses its type.
+// Call has every replica apply a request, and returns the result. By then a majority has the request. A panic of apply is undone and
+// logged, and returned as a *process.PanicError after a short pause. A request of more than 4 MiB is refused. On a thin member, an error of
+// apply keeps its text and works with errors.Is, but loses its type.
 //
 // Other errors are those of genleader.Group.LeaderCall: after genleader.ErrUncertain the request may have been applied, or may still be.
 // While the group does not run on the member, it waits as genleader.Kind.Group does.

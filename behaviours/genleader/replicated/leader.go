@@ -24,6 +24,7 @@ const maxDueTimers = 512
 
 func (b *behaviour[S, Req, Reply]) Proposed(version int) {
 	b.leader.stamps = b.versions[version-1].ofEntry != nil
+	b.repeats.suspects = nil
 }
 
 func (b *behaviour[S, Req, Reply]) Elected(_ *genleader.Election, joiner *genleader.Member) []byte {
@@ -77,11 +78,18 @@ func (b *behaviour[S, Req, Reply]) HandleLeaderCall(e *genleader.Election, from 
 	if err != nil {
 		return genleader.Reply([]byte(err.Error()))
 	}
+	if err := b.repeats.refusal(parseBroadcast(msg).body); err != nil {
+		var none Reply
+		return genleader.Reply(b.result(thinCall, none, err))
+	}
 	return genleader.Broadcast(msg)
 }
 
 func (b *behaviour[S, Req, Reply]) HandleLeaderCast(e *genleader.Election, msg []byte) genleader.Answer {
 	msg, err := b.accept(genleader.Member{}, msg)
+	if err == nil {
+		err = b.repeats.refusal(parseBroadcast(msg).body)
+	}
 	if err != nil {
 		e.Logger().Warn("dropped a cast", slog.Any("err", err))
 		return genleader.NoReply()

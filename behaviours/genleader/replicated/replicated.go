@@ -15,8 +15,10 @@
 //
 // The function must be deterministic: no clock, no random numbers, no dependence on the order of a map. Put such values into the request.
 // A function of [OfEntries] gets the group's time, and can set timers and leave its caller waiting.
-// Replicas compare digests of their states, and one that differs fails with genleader.ErrDiverged. The function must not block. What it has
-// changed before it returns an error, or panics, stays changed on every replica.
+// Replicas compare digests of their states, and one that differs fails with genleader.ErrDiverged. The function must not block.
+//
+// A function that returns an error keeps its changes, so check before you change. After a panic, the state, timers and waiters are as before
+// that request. For that, each replica applies its latest requests again, to a copy of an earlier state.
 //
 // State, requests and replies are types that JSON keeps whole, so without unexported fields and interfaces, and may be or hold protobuf
 // messages. A snapshot keeps a pointer, map or slice that is in several places of the state. Overlapping pieces of a []byte become copies. Any
@@ -56,6 +58,7 @@ func (s *handle[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, 
 		return reply, err
 	}
 	var result []byte
+	began := time.Now()
 	if s.replica.TakesEntries() {
 		result, err = callWithGrace(ctx, s.group, msg)
 	} else {
@@ -74,6 +77,7 @@ func (s *handle[S, Req, Reply]) call(ctx, waitCtx context.Context, request Req, 
 	}
 	reply, err = s.replica.readResult(id, result)
 	s.replica.group.CountAs(kindOfResult(result, err), err)
+	pauseAfterPanic(ctx, err, began)
 	return reply, err
 }
 
