@@ -39,9 +39,9 @@ type Entry[K, V any] struct {
 }
 
 // Of returns the entries of dict under name: Of[string, Price](dict, "prices") has the price of "eur" under the key
-// "prices/eur". Names may contain slashes. The entries of "a/b" are also among those of "a": a Dict of "a" shows them, as far
-// as it can decode them, and its EraseAll erases them. Of panics if name is empty, or if K has no default codec and none is
-// given.
+// "prices/eur". Names and keys may contain slashes, but no name may lie within another, as "a/b" does in "a": their keys
+// could not be told apart. Of panics if this process has used such a name in dict, if name is empty, or if K has no default
+// codec and none is given.
 //
 // Defaults for keys: strings (Text) and byte slices (Raw) as they are, integers in their order (Ordered). Defaults for
 // values: protobuf messages (Proto), strings and byte slices as they are, integers as decimal text (Decimal), and ExactJSON for
@@ -54,6 +54,9 @@ func Of[K, V any](dict *gdict.Dict, name string, codecs ...Codecs[K, V]) *Dict[K
 func partOf[K, V any](to Writer, name string, codecs []Codecs[K, V]) part[K, V] {
 	if name == "" {
 		panic("typed: Of needs a name: the keys begin with it")
+	}
+	if err := namesOf(to).use(name); err != nil {
+		panic(err.Error())
 	}
 	d := part[K, V]{to: to, prefix: name + "/"}
 	for _, c := range codecs {
