@@ -56,6 +56,9 @@ type Probe struct {
 	// Unclean says that a stopped service may have left something behind, such as a mount, and Reason why. It raises an alarm, and holds
 	// up no successor.
 	Unclean bool
+	// Diverged names a copy that the service has kept of writes which the active lacks, as after a failover. It raises an alarm, and holds up
+	// nothing.
+	Diverged string
 	// Reload is what a built-in driver has made of the settings that its server takes over while it runs. Empty: they are in effect.
 	Reload Reload
 }

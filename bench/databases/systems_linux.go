@@ -30,7 +30,7 @@ func (g gendac) install(s *site) error {
 func (g gendac) specification(s *site, settings string) string {
 	application := fmt.Sprintf(`{directory: "%s", password_file: %s`, s.path("${member}"), s.path("password"))
 	if g.db == (postgres{}) {
-		application += ", bin: " + g.bin + ", synchronous: true, initdb: [--wal-segsize=1], settings: {" + settings + "}"
+		application += ", bin: " + g.bin + ", initdb: [--wal-segsize=1], settings: {" + settings + "}"
 	}
 	return fmt.Sprintf(`cluster: bench
 members: {a: {addr: "%s"}, b: {addr: "%s"}, w: {addr: "%s", witness: true}}

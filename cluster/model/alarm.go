@@ -28,6 +28,7 @@ const (
 	AlarmCannotStart     = "cannot-start"
 	AlarmCrashLoop       = "crash-loop"
 	AlarmProbeFailing    = "probe-failing"
+	AlarmWritesDiverged  = "writes-diverged"
 	AlarmStopUnclean     = "stop-unclean"
 	AlarmFewSpares       = "few-spares"
 	AlarmOutdated        = "outdated"
@@ -101,6 +102,7 @@ const (
 	AlarmOneVoter       = "one-voter"
 	AlarmNotRunning     = "not-running"
 	AlarmNetworkTrusted = "network-trusted"
+	AlarmAsynchronous   = "asynchronous"
 	AlarmTwoSecrets     = "two-secrets"
 )
 
@@ -139,6 +141,10 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmCrashLoop, Severity: Warning, Remedy: "find the cause in the logs of those members; the alarm ends with their graceful restart, or after five minutes without a crash"},
 	{Name: AlarmProbeFailing, Severity: Warning, Remedy: "run the probe by hand on that member, and repair the service or the probe"},
 	{Name: AlarmStopUnclean, Severity: Warning, Remedy: "release what the service still holds on that member; for a systemd unit, then run systemctl reset-failed"},
+	{
+		Name: AlarmWritesDiverged, Severity: Warning, NeedsOperator: true,
+		Remedy: "repeat on the active what is missing there, then move that copy out of the database's directory, or remove it",
+	},
 	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},
 	{Name: AlarmOutdated, Severity: Warning, Passing: true},
 	{Name: AlarmFenceFailed, Severity: Warning, Passing: true, Remedy: "try the command by hand on the member that leads, and correct it"},
@@ -211,6 +217,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmDisk, Severity: Warning},
 	{Name: AlarmVersions, Severity: Warning},
 	{Name: AlarmSpecifications, Severity: Warning},
+	{Name: AlarmAsynchronous, Severity: Warning, Remedy: "apply the specification again, which makes the database synchronous; or with synchronous: false, to accept the loss"},
 	{Name: AlarmTiming, Severity: Warning},
 	{Name: AlarmTightTiming, Severity: Notice},
 	{Name: AlarmOneVoter, Severity: Notice},

@@ -19,7 +19,7 @@ func (s *Spec) definitions() definitions {
 	d := make(definitions, len(s.Applications))
 	for name, a := range s.Applications {
 		a.Config, a.Failover, a.OnFailure = nil, "", "" // it may be told the first, and the others do not concern its controller
-		text, err := json.Marshal(a)
+		text, err := json.Marshal(a.asStarted())
 		if err != nil {
 			panic(fmt.Sprintf("spec: application %s does not encode: %v", name, err)) // the digest of the specification has it, too
 		}

@@ -49,7 +49,7 @@ func (a Application) Expanded() Application {
 
 // expanded is apart from Expanded because its argument moves to the heap, and most applications have no driver.
 func (b builtin) expanded(a Application) Application {
-	told := a
+	told := a.asStarted()
 	told.Config, told.Env = nil, nil // the process has them anyway
 	settings, err := json.Marshal(told)
 	if err != nil {

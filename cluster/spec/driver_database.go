@@ -19,11 +19,13 @@ type Postgres struct {
 	Directory    string            `yaml:"directory" json:"directory"`                         // the data directory is "data" in it
 	PasswordFile string            `yaml:"password_file" json:"password_file"`                 // with which members replicate; the same on all
 	Port         int               `yaml:"port,omitempty" json:"port,omitempty"`               // the same on all members; 5432
-	Synchronous  bool              `yaml:"synchronous,omitempty" json:"synchronous,omitempty"` // only a standby with every acknowledged commit is promoted
+	Synchronous  *bool             `yaml:"synchronous,omitempty" json:"synchronous,omitempty"` // a failover loses no acknowledged commit; true
 	Settings     map[string]string `yaml:"settings,omitempty" json:"settings,omitempty"`       // of postgresql.conf
 	HBA          []string          `yaml:"hba,omitempty" json:"hba,omitempty"`                 // lines of pg_hba.conf for clients; empty: all, by SCRAM
 	Initdb       []string          `yaml:"initdb,omitempty,flow" json:"initdb,omitempty"`      // further arguments of initdb
 	Bin          string            `yaml:"bin,omitempty" json:"bin,omitempty"`                 // where the programs are; empty: Debian's place, or PATH
+
+	isStored bool `yaml:"-"` // the specification was stored without Synchronous
 }
 
 // Redis is a Redis server on each member of a unit: the primary on the active, and replicas on the standbys. In Directory and the values
@@ -41,7 +43,11 @@ var ownedByDatabases = []string{"promote", "demote", "follow", "probe", "ready",
 
 func postgresDriver() builtin {
 	return builtin{
-		name: "postgres", owns: ownedByDatabases, fill: fillDatabase,
+		name: "postgres", owns: ownedByDatabases,
+		fill: func(a *Application) {
+			fillDatabase(a)
+			a.Postgres.fill()
+		},
 		given: func(a Application) bool { return a.Postgres != nil },
 		check: func(field string, a Application) error { return a.Postgres.check(field + ".postgres") },
 		expand: func(a *Application) {
@@ -103,7 +109,8 @@ func (p *Postgres) check(field string) error {
 	if err := checkDatabase(field, p.Directory, p.PasswordFile, p.Bin, p.Port, p.Settings, ownedByPostgres); err != nil {
 		return err
 	}
-	if v, given := p.Settings["synchronous_commit"]; given && p.Synchronous && v != "on" && v != "remote_apply" {
+	if p.IsSynchronous() && p.lowersCommit() {
+		v := p.Settings["synchronous_commit"]
 		return &Error{Field: field + ".settings.synchronous_commit", Value: v, Problem: "does not go with synchronous: write on or remote_apply"}
 	}
 	for i, line := range p.HBA {

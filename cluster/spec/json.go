@@ -15,11 +15,13 @@ func (s *Spec) JSON() []byte {
 }
 
 // ParseJSON reads what JSON has written, maybe by a later version of this package: fields that it does not know are ignored.
+// It keeps the meaning of a stored specification: a PostgreSQL without the field synchronous stays asynchronous.
 func ParseJSON(text []byte) (*Spec, error) {
 	s := &Spec{}
 	if err := json.Unmarshal(text, s); err != nil {
 		return nil, fmt.Errorf("spec: %w", err)
 	}
+	s.markStored()
 	if err := s.Validate(); err != nil {
 		return nil, err
 	}

@@ -160,7 +160,7 @@ func TestTwoStandbysAStopByHandAndAStartThatHangs(t *testing.T) {
 	psql, err := findPsql()
 	rig.Need(t, "its database", err)
 	three := strings.NewReplacer(", witness: true", "", "members: [a1, b1], pair: {active: [db]}", "on: [[a1], [b1, w1]], standby: 2, run: [db]",
-		"    postgres:", "    start_timeout: 15s\n    postgres:", "synchronous: true", "synchronous: true\n      initdb: [--no-sync]")
+		"    postgres:", "    start_timeout: 15s\n    postgres:", "      password_file:", "      initdb: [--no-sync]\n      password_file:")
 	s := newTrial(t, three.Replace(specification), "postgres", "listen_addresses")
 	s.psql = psql
 	s.must(s.start("a1", "b1", "w1"))

@@ -8,6 +8,5 @@ applications:
     postgres:
       directory: /var/lib/postgresql/shop
       password_file: /etc/gendac/db.password
-      synchronous: true
 groups:
   - {name: db, members: [a1, b1], pair: {active: [db]}}

@@ -54,7 +54,7 @@ func TestTheGuideUpgradesPostgres(t *testing.T) {
 	for name, bin := range map[string]string{"by_release": "", "with_bin": "\n      bin: " + debian + "/15/bin"} {
 		t.Run(name, func(t *testing.T) {
 			if inOwnMounts(t) {
-				upgradeByTheGuide(t, strings.Replace(specification, "synchronous: true", "synchronous: true"+bin, 1))
+				upgradeByTheGuide(t, strings.Replace(specification, "db.password", "db.password"+bin, 1))
 			}
 		})
 	}

@@ -79,6 +79,8 @@ func setFinding(p *app.Probe, key, value string) (problem string) {
 		p.Empty, problem = parseTruth(value)
 	case "restarted":
 		p.Restarted, problem = parseTruth(value)
+	case "diverged":
+		p.Diverged = strings.ToValidUTF8(value[:min(len(value), maxReason)], "")
 	case "reload":
 		p.Reload = app.Reload(value)
 	case "promotable":

@@ -21,6 +21,7 @@ var (
 			Position: 99, HasPosition: true, Synced: 95, Unwritable: true, Undemotable: true,
 		},
 		"role=stopped empty=true writable=true demotable=true": {Role: app.FoundStopped, Empty: true},
+		"role=standby diverged=data.diverged-1":                {Role: app.FoundStandby, Diverged: "data.diverged-1"},
 		"role=stopped clean=false":                             {Role: app.FoundStopped, Unclean: true},
 		"role=standby restarted=true reload=refused":           {Role: app.FoundStandby, Restarted: true, Reload: app.ReloadRefused},
 		"role=standby replayed=0 empty=false":                  {Role: app.FoundStandby, HasReplayed: true},

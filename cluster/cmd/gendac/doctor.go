@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +14,8 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 func doctorCommand() *cobra.Command {
@@ -63,6 +67,10 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 	if o.Status.Leader == "" {
 		return e, nil
 	}
+	_, stored, err := c.Specifications().Version(ctx, 0)
+	if err == nil { // a new cluster has none for a moment
+		e.found = append(e.found, asynchronousByDefault(stored)...)
+	}
 	seen, err := c.Specifications().Foresee(ctx, admin.Supposition{Survival: true})
 	e.survival, e.unforeseen = seen.Survival, err // the other findings stand without it
 	for _, s := range e.survival {
@@ -71,6 +79,17 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 		}
 	}
 	return e, nil
+}
+
+// asynchronousByDefault finds the databases that a release up to 0.8 has stored without the field synchronous.
+func asynchronousByDefault(s *spec.Spec) (found []admin.Alarm) {
+	for _, name := range slices.Sorted(maps.Keys(s.Applications)) {
+		if p := s.Applications[name].Postgres; p != nil && p.Synchronous == nil {
+			text := name + " replicates asynchronously, by the default of a former release, so a failover can lose acknowledged commits"
+			found = append(found, admin.Alarm{Name: model.AlarmAsynchronous, Text: text}.Declared())
+		}
+	}
+	return found
 }
 
 // printSurvival says what each loss would mean, unless a finding does. It reports whether it has named a loss that would stop something.

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // patient is a member that tells the doctor what the transcript says.
@@ -22,10 +23,16 @@ type patient struct {
 	losses  forecasts
 }
 
-// forecasts answers only about survival.
+// forecasts answers only about survival, and with the specification.
 type forecasts struct {
 	admin.Specifications
 	survival []admin.Survival
+	stored   string // the applications of the specification, as JSON
+}
+
+func (f forecasts) Version(context.Context, uint64) (spec.Version, *spec.Spec, error) {
+	s, err := spec.ParseJSON([]byte(`{"cluster": "demo", "members": {"a1": {}}, "applications": {` + f.stored + `}}`))
+	return spec.Version{Number: 4}, s, err
 }
 
 func (f forecasts) Foresee(_ context.Context, what admin.Supposition) (o admin.Outlook, _ error) {
@@ -64,6 +71,8 @@ func TestDoctor(t *testing.T) {
 				p.reset()
 			case "checkup": // member=NAME, and the fields as JSON
 				p.change(t, td)
+			case "applications":
+				p.losses.stored = td.Input
 			case "state": // NAME=STATE
 				for i := range p.status.Members {
 					if arg, is := td.Arg(p.status.Members[i].Name); is {

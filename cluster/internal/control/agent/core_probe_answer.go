@@ -112,6 +112,7 @@ func probeOf(p app.Probe, err error) record.Probe {
 		return record.Probe{Reason: record.OneLine(cmp.Or(p.Reason, fmt.Sprintf("the probe has found the role %q", p.Role)))}
 	}
 	found := record.Probe{Role: p.Role, HasPosition: p.HasPosition, HasLag: p.HasLag, Unpromotable: p.Unpromotable, Reason: record.OneLine(p.Reason)}
+	found.Diverged = record.OneLine(p.Diverged)
 	if found.Empty = p.Empty; p.Empty {
 		found.HasPosition = false
 	} else {

@@ -10,7 +10,7 @@ import (
 )
 
 // parseProbe reads a word of a report that concerns its service: found=standby, and after that at=7, survey=1, follows=1, floor=5, sync=1:b1,
-// database=x, refuses=why, unclean=why, unwritable, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
+// database=x, refuses=why, unclean=why, diverged=name, unwritable, has-lag, empty and stale; or restarts, after a crash; or maintenance=2, in milliseconds since the start.
 func parseProbe(t *testing.T, r *record.Report, key, value string) {
 	t.Helper()
 	n, _ := strconv.ParseUint(value, 10, 64)
@@ -37,6 +37,8 @@ func parseProbe(t *testing.T, r *record.Report, key, value string) {
 		p.Unpromotable, p.Reason = true, value
 	case "unclean":
 		p.Unclean, p.Reason = true, value
+	case "diverged":
+		p.Diverged = value
 	case "restarts":
 		r.Crashed = true
 	case "unwritable":

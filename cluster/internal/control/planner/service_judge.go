@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
 	"github.com/gendac/gendac/cluster/internal/control/promotion"
@@ -181,6 +182,9 @@ func (t *turn) alarmService() {
 	if why, found := uncleanStop(t.of.reports); found {
 		t.raise(model.AlarmStopUnclean, why)
 	}
+	if why := divergedCopies(t.of.reports); why != "" {
+		t.raise(model.AlarmWritesDiverged, why)
+	}
 	if len(t.probed()) == 0 || !t.settled() {
 		return
 	}
@@ -212,6 +216,17 @@ func uncleanStop(reports []record.Report) (why string, found bool) {
 		}
 	}
 	return "", false
+}
+
+// divergedCopies describes the copies that services have kept of writes which a failover has left behind; "" if there are none.
+func divergedCopies(reports []record.Report) string {
+	var copies []string
+	for _, r := range reports {
+		if r.Probe != nil && r.Probe.Diverged != "" {
+			copies = append(copies, r.Instance.App+" at "+r.Member.Name+" has kept writes that the active may lack, in "+r.Probe.Diverged)
+		}
+	}
+	return strings.Join(copies, "; ")
 }
 
 // failingProbe describes the first probe at a member that has run and has found no role.

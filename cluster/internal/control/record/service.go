@@ -32,6 +32,7 @@ type Probe struct {
 	Unwritable  bool        `json:"unwritable,omitempty"`
 	Undemotable bool        `json:"undemotable,omitempty"`
 	Unclean     bool        `json:"unclean,omitempty"`
+	Diverged    string      `json:"diverged,omitempty"`
 	Restarted   bool        `json:"restarted,omitempty"`
 
 	// Reload is about the reloadable settings of the definition Told. Told is empty for an application that reloads nothing.

@@ -95,6 +95,7 @@ func (s site) printProbe(ctx context.Context, r request) error {
 	if errors.Is(err, errNoKeeper) {
 		var report recipe.Report
 		report, err = s.probeUnkept(ctx, r)
+		report.Diverged = recipe.Diverged(s.home())
 		answer.Line = report.String()
 	}
 	if err != nil {

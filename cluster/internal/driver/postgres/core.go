@@ -21,6 +21,8 @@ func parseLSN(text string) (lsn, error) {
 	return lsn(h<<32 | l), nil
 }
 
+func (l lsn) text() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32(l)) }
+
 // markPrefix begins the comment that a promotion leaves in the history of the new timeline.
 const markPrefix = "# gendac "
 
@@ -96,15 +98,31 @@ const (
 	ahead                  // the primary has lost records that it once had
 )
 
+// ownForks returns the forks of two lineages after those that they share.
+func (l lineage) ownForks(other lineage) (mine, theirs []fork) {
+	mine, theirs = l.forks, other.forks
+	for len(mine) > 0 && len(theirs) > 0 && mine[0] == theirs[0] {
+		mine, theirs = mine[1:], theirs[1:]
+	}
+	return mine, theirs
+}
+
+// forkFrom returns where a log has left the primary's, and whether all of it from there is on its latest timeline.
+func (l lineage) forkFrom(primary lineage) (at lsn, isOnOneTimeline bool) {
+	mine, theirs := l.ownForks(primary)
+	at = l.end
+	for _, f := range slices.Concat(mine, theirs) {
+		at = min(at, f.at)
+	}
+	return at, len(mine) == 0 || (len(mine) == 1 && mine[0].at == at)
+}
+
 // wayTo compares a standby with the primary, which must have been asked later.
 func (l lineage) wayTo(primary lineage) way {
 	if l.system != primary.system {
 		return foreign
 	}
-	mine, theirs := l.forks, primary.forks
-	for len(mine) > 0 && len(theirs) > 0 && mine[0] == theirs[0] {
-		mine, theirs = mine[1:], theirs[1:]
-	}
+	mine, theirs := l.ownForks(primary)
 	clashes := func(m fork) bool {
 		return slices.ContainsFunc(theirs, func(t fork) bool { return t.timeline == m.timeline })
 	}

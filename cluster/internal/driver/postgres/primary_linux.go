@@ -167,7 +167,7 @@ func (k *keeper) begin(r request) error {
 	return k.change(func(f *facts) {
 		sync := f.Sync
 		goesOn := f.primary || f.Joined == own || (r.Start == "restart" && f.Joined.Member == own.Member)
-		if sync.Awaited == "" || !goesOn || !k.Synchronous {
+		if sync.Awaited == "" || !goesOn || !k.IsSynchronous() {
 			sync = synchrony{Awaited: nobody, Claimed: nobody}
 		}
 		m := memory{Heard: own, Joined: own, Sealed: f.Sealed, HasLed: true, Sync: sync}
@@ -209,7 +209,7 @@ func (k *keeper) lead(ctx context.Context) (settled bool, err error) {
 		}
 		k.prepared = true
 	}
-	if !k.Synchronous {
+	if !k.IsSynchronous() {
 		return true, nil
 	}
 	before := k.view()

@@ -137,6 +137,7 @@ func (k *keeper) probe(ctx context.Context, r request) (recipe.Report, error) {
 	if at.sendersFull {
 		report.Notes = append(report.Notes, "max_wal_senders is used up, so no further standby can connect")
 	}
+	report.Diverged = recipe.Diverged(k.home())
 	report.Reload = f.reloadOf(r.Told)
 	report.Notes = slices.Concat(report.Notes, []string{f.refusal}, f.notes)
 	return report, err
@@ -168,7 +169,7 @@ func (k *keeper) probeStandby(at state, f facts, begun bool) (recipe.Report, err
 func (k *keeper) probePrimary(ctx context.Context, at state, f facts) (recipe.Report, error) {
 	report := recipe.Report{Role: recipe.Primary, Holds: k.whyArchiving()}
 	report.Refuses = cmp.Or(recipe.WhyUnwritable(k.path("data")), recipe.WhyUnwritable(k.path("data", "pg_wal")))
-	if k.Synchronous {
+	if k.IsSynchronous() {
 		report.Sync = cmp.Or(f.Sync.Claimed, nobody)
 		report.Synced = k.synced(ctx, report.Sync, at.flushed)
 	}

@@ -26,7 +26,7 @@ type server struct {
 // start runs the server. It is a standby if the data has standby.signal.
 func (s site) start(raised map[string]uint64) (*server, error) {
 	args := []string{"-D", s.path("data"), "-c", "config_file=" + s.path("run", "postgresql.conf")}
-	if s.Synchronous { // ALTER SYSTEM cannot lower it even for a moment
+	if s.IsSynchronous() { // ALTER SYSTEM cannot lower it even for a moment
 		args = append(args, "-c", "synchronous_commit="+s.roleSettings("", nobody)["synchronous_commit"])
 	}
 	for name, value := range raised {

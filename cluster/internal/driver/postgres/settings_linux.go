@@ -33,7 +33,7 @@ func (s site) roleSettings(upstream, awaited string) map[string]string {
 	if upstream != "" {
 		settings["primary_conninfo"] = s.conninfo(upstream) + " application_name=" + recipe.Own().Member
 	}
-	if s.Synchronous {
+	if s.IsSynchronous() {
 		settings["synchronous_commit"] = cmp.Or(s.Settings["synchronous_commit"], "on")
 	}
 	return settings
@@ -181,7 +181,7 @@ func (k *keeper) audit(ctx context.Context) error {
 		switch {
 		case kind == "pending" && !slices.Contains(pending, name):
 			pending = append(pending, name)
-		case kind == "lowered" && k.Synchronous && f.primary:
+		case kind == "lowered" && k.IsSynchronous() && f.primary:
 			lowered = append(lowered, name)
 		case kind != "override":
 		case name == standbyNames && f.primary && f.Sync.Claimed != nobody && value != quoteStandby(f.Sync.Claimed):

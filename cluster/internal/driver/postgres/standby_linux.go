@@ -73,14 +73,19 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 		return false, fmt.Errorf("it is another database than that of %s. %s", f.active.Member, choice)
 	case ahead:
 		return false, fmt.Errorf("it has commits that %s has lost. %s", f.active.Member, choice)
-	case byCloning:
-		return false, k.abandon("its timeline has the number of another")
-	default:
+	case byRewinding:
 		if !theirs.rewindable {
 			return false, nil
 		}
-		return false, k.rewind(life, f.active)
+	default:
 	}
+	if err := k.keepDiverged(ctx, mine, own, theirs.lineage); err != nil {
+		return false, fmt.Errorf("keeping the commits that %s lacks: %w", f.active.Member, err)
+	}
+	if way == byCloning {
+		return false, k.abandon("its timeline has the number of another")
+	}
+	return false, k.rewind(life, f.active)
 }
 
 // choice is what an operator can do about a standby with data that the primary lacks.

@@ -43,6 +43,7 @@ type Report struct {
 	Unfit     string         // why it may not be promoted; empty: it may
 	Refuses   string         // why a primary takes no writes; empty: it does
 	Holds     string         // why a primary should not be demoted now; empty: it may
+	Diverged  string         // the name of a copy with writes that a primary has lacked; empty: there is none
 	Notes     []string       // for operators
 }
 
@@ -79,6 +80,7 @@ func (r Report) String() string {
 	add(r.Reload != "", "reload", r.Reload)
 	add(r.History != "", "history", r.History)
 	add(len(forks) > 0, "forks", strings.Join(forks, ","))
+	add(r.Diverged != "", "diverged", r.Diverged)
 	addPosition("replayed", r.Replayed)
 	addPosition("position", r.Position)
 	add(r.Lag != nil, "lag", r.Lag)

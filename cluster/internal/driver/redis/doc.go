@@ -10,5 +10,6 @@
 //	origin   whether the files are those that a server last ran on, or a restored copy
 //	busy     since when checks have found a script running
 //
-// A history is a replication id. A replica takes whatever its primary has, so data that is gone or restored is promoted only by force.
+// A history is a replication id. A replica takes whatever its primary has, so data that is gone or restored is promoted only by force. A former
+// primary first keeps its files, as appendonlydir.diverged-*, if it may have writes that the new one lacks.
 package redis

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -126,8 +127,12 @@ func (s site) join(n notes, activation string) error {
 // save notes a position once the disk has the log up to it.
 func (s site) save(p position, was *position) error {
 	var name string
-	if p.Log, name = s.logEnd(); was != nil && was.Run == p.Run && was.History == p.History && was.Offset == p.Offset && was.Log == p.Log {
-		return nil
+	p.Log, name = s.logEnd()
+	if was != nil && was.Run == p.Run && was.History == p.History && was.Log == p.Log {
+		if was.Offset == p.Offset {
+			return nil
+		}
+		p.QuietFrom = cmp.Or(was.QuietFrom, p.Offset)
 	}
 	log, err := os.Open(name)
 	if err != nil {

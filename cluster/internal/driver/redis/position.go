@@ -15,6 +15,8 @@ type position struct {
 	Offset  uint64
 	Forks   []recipe.Fork
 	Log     logEnd
+	// QuietFrom is an offset after which the log has not grown, although pings raise Offset; zero if none is known.
+	QuietFrom uint64 `json:",omitempty"`
 }
 
 // A logEnd is the size of the latest append-only file, and its number.
@@ -31,7 +33,7 @@ const maxForks = 4
 // next returns the position that a server reports. Its forks go on from those of p unless a primary's data has replaced its own.
 func (p position) next(i info) position {
 	next := position{Run: i["run_id"], History: i["master_replid"], Offset: i.number("master_repl_offset")}
-	parent := recipe.Fork{History: i["master_replid2"], Position: max(i.number("second_repl_offset"), 1) - 1}
+	parent := forkOf(i)
 	restarted := p.Run != next.Run
 	switch {
 	case next.History == p.History:
@@ -45,6 +47,11 @@ func (p position) next(i info) position {
 	}
 	next.Forks = next.Forks[:min(len(next.Forks), maxForks)]
 	return next
+}
+
+// forkOf returns where a server has left its former history.
+func forkOf(i info) recipe.Fork {
+	return recipe.Fork{History: i["master_replid2"], Position: max(i.number("second_repl_offset"), 1) - 1}
 }
 
 func (p position) tell(report *recipe.Report) {

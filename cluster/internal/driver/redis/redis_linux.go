@@ -60,6 +60,7 @@ func run(action string, a spec.Application) error {
 	case "probe":
 		report, err := s.probe()
 		if err == nil {
+			report.Diverged = recipe.Diverged(s.path(logDir))
 			fmt.Println(report)
 		}
 		return err
@@ -119,6 +120,10 @@ func (s site) ask(command ...string) (string, error) {
 		return "", err
 	}
 	defer conn.Close()
+	return s.askOver(conn, command...)
+}
+
+func (s site) askOver(conn net.Conn, command ...string) (string, error) {
 	password, err := s.note("password")
 	if err != nil {
 		return "", err
@@ -197,6 +202,9 @@ func (s site) follow(active recipe.Activation) error {
 		} else if i.hasKeys() {
 			return fmt.Errorf("the data of %s would replace other data in %s: move that away, or make this member active", active.Member, s.Directory)
 		}
+	}
+	if err := s.keepDiverged(active); err != nil {
+		return fmt.Errorf("keeping the writes that %s may lack: %w", active.Member, err)
 	}
 	unlock, err := s.lock()
 	if err != nil {

@@ -71,6 +71,9 @@ func (a *specificationAPI) AwaitVersion(ctx context.Context, r *adminv1.AwaitVer
 
 // specIn reads a specification as callers write it.
 func specIn(text string) (*spec.Spec, error) {
+	if s, err := spec.ParseJSON([]byte(text)); err == nil && string(s.JSON()) == text {
+		return s, nil // a client has filled the defaults, or has made it from a stored version, which keeps its meaning
+	}
 	s, err := spec.Parse([]byte(text))
 	if e, is := errors.AsType[*spec.Error](err); is && e.Field == "electorate.expect" && json.Valid([]byte(text)) {
 		s, err = spec.ParseJSON([]byte(text)) // made from a stored version, as by a rollback; the cluster has begun already
