@@ -79,6 +79,9 @@ func Start(cfg Config) (*Node, error) {
 	if err := cfg.checkNotRefused(); err != nil {
 		return nil, err
 	}
+	if err := cfg.checkFirstSpec(); err != nil {
+		return nil, err
+	}
 	outlived := &survivors{}
 	preflight := cfg.runCommands(given, outlived)
 	own, err := store.NewSpecification(cfg.Spec)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -51,6 +52,15 @@ func (n *Node) openStorage() (assembly.Storage, error) {
 		return nil, err
 	}
 	return directory{opened, n}, nil
+}
+
+// checkFirstSpec holds the specification of a member without state to the rules for a new one, since the member may found a cluster with it.
+func (c *Config) checkFirstSpec() error {
+	_, err := os.Stat(filepath.Join(c.DataDir, pathName(clusterGroup)))
+	if hasState := c.DataDir != "" && err == nil; hasState || c.joined {
+		return nil
+	}
+	return c.Spec.CheckNew(nil)
 }
 
 func (n *Node) openStore(group string) (*disk.Store, error) {

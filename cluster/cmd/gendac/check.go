@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -39,7 +40,7 @@ each_member written out in the general form.`,
 			if err != nil {
 				return err
 			}
-			if err := checkDialable(s); err != nil {
+			if err := cmp.Or(checkDialable(s), s.CheckNew(nil)); err != nil {
 				return usage("%s: %w", file, err)
 			}
 			out := cmd.OutOrStdout()

@@ -52,6 +52,9 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	if applied.Changes = changes(was.Spec, s); len(applied.Changes) == 0 {
 		return applied, nil
 	}
+	if err := s.CheckNew(was.Spec); err != nil {
+		return applied, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
 	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
 		return applied, err
 	}
