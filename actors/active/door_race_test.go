@@ -17,7 +17,7 @@ import (
 )
 
 // endings are the events after which an instance may stop without another look at its mailbox.
-var endings = map[string]func(*departure.Departure){"a planned stop": (*departure.Departure).Close, "a failed start": (*departure.Departure).FailStart}
+var endings = map[string]func(*departure.Departure){"a planned stop": (*departure.Departure).BeginDrain, "a failure": (*departure.Departure).Close}
 
 // A postHook stands in for an instance or a router.
 type postHook struct {
@@ -81,7 +81,7 @@ func TestAMessageGoesBackFromADoorThatIsBeingOpenedAgain(t *testing.T) {
 		returned := 0
 		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
 		failed := &departure.Departure{}
-		failed.FailStart()
+		failed.Close()
 		doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, failed)}, hookAt(system, "instance", func() {}))()
 		defer doors.Serve(system, "till/app", 1, direct("handler"))()
 		if sendAsRouter(system); returned != 1 {
@@ -105,7 +105,7 @@ func TestARouterKeepsAMessageWhileTheDoorIsBeingOpened(t *testing.T) {
 	})
 }
 
-func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
+func TestAMessageIsEitherHandledOrSentBack(t *testing.T) {
 	type scene struct {
 		take, shut, endRole func()
 		leaving             *departure.Departure
@@ -114,13 +114,12 @@ func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
 		play func(scene)
 		want string
 	}{
-		"taken, then shut":           {func(s scene) { s.take(); s.shut() }, "instance"},
-		"never taken":                {func(s scene) { s.shut() }, "router"},
-		"shut, then taken":           {func(s scene) { s.shut(); s.take() }, "router"},
-		"taken after the role ends":  {func(s scene) { s.endRole(); s.take(); s.shut() }, "router"},
-		"a stop after the start":     {func(s scene) { s.leaving.IsStarting.Store(false); s.leaving.Close(); s.shut(); s.take() }, "router"},
-		"a failure after the start":  {func(s scene) { s.leaving.IsStarting.Store(false); s.endRole(); s.shut(); s.take() }, ""},
-		"a shut that overtakes Take": {func(s scene) { s.leaving.IsStarting.Store(false); s.shut(); s.take() }, ""},
+		"taken, then shut":          {func(s scene) { s.take(); s.shut() }, "instance"},
+		"never taken":               {func(s scene) { s.shut() }, "router"},
+		"shut, then taken":          {func(s scene) { s.shut(); s.take() }, "router"},
+		"taken after the role ends": {func(s scene) { s.endRole(); s.take(); s.shut() }, "router"},
+		"a planned stop":            {func(s scene) { s.leaving.BeginDrain(); s.shut(); s.take() }, "router"},
+		"a failure":                 {func(s scene) { s.endRole(); s.shut(); s.take() }, "router"},
 	} {
 		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 			defer doors.RemoveClosed(system)
@@ -129,7 +128,6 @@ func TestAMessageOfAStartIsEitherHandledOrSentBack(t *testing.T) {
 			hookAt(system, departure.RouterID("till/app"), func() { reached = append(reached, "router") })
 			instance := system.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) { msg, _ = ctx.Message().(*doors.Message) }))
 			leaving := &departure.Departure{}
-			leaving.IsStarting.Store(true)
 			held := endingRole{context.WithValue(t.Context(), departure.Key{}, leaving), &role{}}
 			shut := doors.Open(system, "till/app", 1, held, instance)
 			sendAsRouter(system)
@@ -152,13 +150,12 @@ type endingRole struct {
 	*role
 }
 
-func TestADoorThatIsShutDuringAStartSendsLaterMessagesBack(t *testing.T) {
+func TestADoorThatIsShutSendsLaterMessagesBack(t *testing.T) {
 	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
 		defer doors.RemoveClosed(system)
 		returned := 0
 		hookAt(system, departure.RouterID("till/app"), func() { returned++ })
 		leaving := &departure.Departure{}
-		leaving.IsStarting.Store(true)
 		doors.Open(system, "till/app", 1, leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}, hookAt(system, "instance", func() {}))()
 		if sendAsRouter(system); returned != 1 {
 			t.Errorf("the message has gone back %d times", returned)

@@ -35,6 +35,13 @@ func (l stallingLink) deliver(to *process.Port, from string) {
 	}
 }
 
+// takesAll is an instance that handles each message by ignoring it.
+var takesAll = actor.PropsFromFunc(func(ctx actor.Context) {
+	if msg, is := ctx.Message().(*doors.Message); is {
+		msg.Take()
+	}
+})
+
 // The router's member learns of the successor only 20 s after the active's member has begun to stop.
 func TestARouterThatLagsBehindAStopLosesNothing(t *testing.T) {
 	const ms = time.Millisecond
@@ -65,7 +72,7 @@ func TestARouterThatLagsBehindAStopLosesNothing(t *testing.T) {
 				view, routers, leaving := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}, &departure.Departure{}
 				defer routers.Close()
 				role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-				instance := there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+				instance := there.Root.Spawn(takesAll)
 				shut := doors.Open(there, "till/app", 1, role, instance)
 				view.choose(&activation{epoch: 1})
 				router := active.New(here, "till/app", firstThere{view}, routers).Router()
@@ -76,7 +83,7 @@ func TestARouterThatLagsBehindAStopLosesNothing(t *testing.T) {
 					shut()
 					shut = doors.Open(there, "till/app", 1, role, instance)
 				}
-				leaving.Close()
+				leaving.BeginDrain()
 				shut()
 
 				time.AfterFunc(c.sendsAt, func() {

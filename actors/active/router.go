@@ -19,7 +19,7 @@ import (
 // These say how many messages a router keeps. Further ones become dead letters.
 const (
 	maxWaiting       = 1024    // while nobody is active
-	maxWaitingInMove = 1 << 16 // during a stop, and until the door of the next activation is open
+	maxWaitingInMove = 1 << 16 // during a move or a failover, and until the door of the next activation is open
 )
 
 func capacity(awaitsDoor bool) int {
@@ -51,13 +51,12 @@ func (all *Routers) Close() {
 // of this package: any Proto.Actor code can send to it, and process.Call calls through it. All calls of Router for one instance return the
 // same PID. It ends with the member: Stop and Poison do nothing to it or to the instance, and their futures time out.
 //
-// It keeps 1,024 messages while nobody is active, and 65,536 while the chosen member has not begun to start, each for process.DefaultTimeout at
-// most. What does not arrive becomes a dead letter. A call that comes at the moment at which the instance fails may get process.ErrNoProc: it
-// was not handled, and may be repeated.
+// However a role ends, the messages that no user code has seen reach the next instance, each sender's in their order. Only those that were
+// on a member, or on the link to it, when it died or went silent are lost. During a move, a restart or a failover, up to 65,536 messages wait,
+// each for up to 100 s. While no member is chosen, as after a halt, 1,024 wait for process.DefaultTimeout. What does not arrive becomes a dead
+// letter. A call that gets process.ErrNoProc was not handled, and may be repeated.
 //
-// In a planned move, the messages that no user code has seen reach the successor, each sender's in their order. Up to 65,536 wait, for up to
-// 70 s of the stop and process.DefaultTimeout after it. So do those that come in the first 6 s after an actor tree has failed, and
-// those that have waited for a start that fails.
+// The router may be subscribed to a topic of Proto.Actor's PubSub. It acknowledges each delivery, and passes its events on one by one.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
 	all.mu.Lock()
@@ -99,6 +98,7 @@ type router struct {
 	absent   location       // the latest remote door that a knock has not found
 	waiting  []waiting      // the messages that wait, the oldest first
 	draining bool           // a goroutine runs drain
+	placedAt time.Time      // when a message last had to wait although the cluster had chosen a member
 
 	numbered    uint64 // the number of the latest message
 	vacant      uint64 // the number of a future that has come back and expired; zero if there is none
@@ -130,6 +130,9 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if r.takeFarewell(envelope) {
 		return
 	}
+	if r.unpackDelivery(envelope) {
+		return
+	}
 	if number, epoch := departure.TakeReturn(envelope); epoch != 0 {
 		r.takeBack(returned{waiting{envelope: envelope, number: number, since: time.Now(), isBack: true}, epoch})
 		return
@@ -142,8 +145,8 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	if !r.over && len(r.waiting) == 0 && r.pass(next) {
 		return
 	}
-	at, isActive := r.target.locate()
-	room := capacity(isActive || r.move.isUnderWay())
+	at, _ := r.target.locate()
+	room := capacity(r.target.isPlaced() || r.move.isUnderWay())
 	if len(r.waiting) >= room && at != r.absent { // no room to wait for the knocks, so assume that the door is open
 		r.open, r.mayReturn = at, r.mayReturn && at == r.at
 		if r.flush() && r.pass(next) {
@@ -157,6 +160,28 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	next.since = time.Now()
 	r.waiting = append(r.waiting, next)
 	r.beginDrain()
+}
+
+// A topicDelivery is a batch of events from PubSub. It cannot cross members, and a dead letter of it ends the subscription.
+type topicDelivery interface {
+	actor.MessageBatch
+	actor.AutoRespond
+}
+
+// unpackDelivery routes the events of a delivery, and reports whether a message is one.
+func (r *router) unpackDelivery(envelope any) bool {
+	_, msg, sender := actor.UnwrapEnvelope(envelope)
+	delivery, isDelivery := msg.(topicDelivery)
+	if !isDelivery || !process.HasPubSub(r.target.system) {
+		return false
+	}
+	for _, event := range delivery.GetMessages() {
+		r.SendUserMessage(r.me, event)
+	}
+	if sender != nil {
+		r.target.system.Root.Send(sender, delivery.GetAutoResponse(nil))
+	}
+	return true
 }
 
 // beginDrain is called with mu held.
@@ -209,7 +234,7 @@ func (r *router) knock(changed <-chan struct{}) {
 		r.mu.Unlock()
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.life, max(time.Until(r.move.expiry(r.waiting[0])), collectWithin))
+	ctx, cancel := context.WithTimeout(r.life, max(time.Until(r.expiry(r.waiting[0])), collectWithin))
 	r.mu.Unlock()
 	defer cancel()
 	r.work.Go(func() {
@@ -244,18 +269,42 @@ func (r *router) drained() bool {
 func (r *router) flush() bool {
 	for r.requeue(); len(r.waiting) > 0; r.requeue() {
 		next := r.waiting[0]
-		if next.isBack && isExpiredFuture(r.target.system, next.envelope) { // a move must not carry on a backlog that nobody waits for
+		if r.isForsaken(next) { // a move must not carry on a backlog that nobody waits for
 			r.mu.afterUnlock(func() { r.drop(next.envelope) })
-			r.vacant = cmp.Or(r.vacant, next.number)
+			if next.isBack {
+				r.vacant = cmp.Or(r.vacant, next.number)
+			}
 		} else if !r.pass(next) {
-			if time.Now().Before(r.move.expiry(next)) {
+			if r.target.isPlaced() {
+				r.placedAt = time.Now()
+			}
+			if time.Now().Before(r.expiry(next)) {
 				return false
 			}
 			r.giveUp(next.envelope)
 		}
+		r.waiting[0] = waiting{}
 		r.waiting = r.waiting[1:]
 	}
 	return true
+}
+
+// expiry returns when a message that waits becomes a dead letter. Its time does not run while the cluster has chosen a member, which
+// stops, starts or is about to be replaced.
+func (r *router) expiry(w waiting) time.Time {
+	idle := max(r.placedAt.Sub(w.since), r.move.seenAt.Sub(w.since), 0)
+	return w.since.Add(min(idle, doors.LongestMove) + process.DefaultTimeout)
+}
+
+// isForsaken reports whether a request has come back or has waited for long, and its sender has given up.
+func (r *router) isForsaken(w waiting) bool {
+	if !w.isBack && time.Since(w.since) <= process.DefaultTimeout {
+		return false
+	}
+	if call, is := actor.UnwrapEnvelopeMessage(w.envelope).(*process.Request); is {
+		return !call.From.Waits()
+	}
+	return isExpiredFuture(r.target.system, w.envelope)
 }
 
 func (r *router) end() {

@@ -14,15 +14,14 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// In a planned move, a router keeps each sender's order by these rules:
+// At the end of a role, a router keeps each sender's order by these rules:
 //
 //  1. It numbers its messages. The instance that leaves sends back those that no user code has seen.
 //  2. After the first message that comes back, or a farewell, the router sends that activation nothing more.
 //  3. Before it sends to another activation, it knocks at the former door. A link keeps its order, so all has come back before the answer.
 //  4. It passes on what waits in the order of the numbers. What comes back later than that is a dead letter.
 //
-// A failed start and a failed tree send messages back too. The instance may restart behind the same door, so the router knocks until that is
-// no longer closed.
+// After a failure the instance may restart behind the same door, so the router knocks until that is no longer closed.
 
 const (
 	// collectWithin bounds the silence of a former door, and is the least time for any knock.
@@ -45,14 +44,6 @@ func (m move) isUnderWay() bool { return !m.began.IsZero() && time.Since(m.began
 
 // holds reports whether a location is to be sent nothing more.
 func (m move) holds(at location) bool { return at == m.from && m.isUnderWay() }
-
-// expiry returns when a message that waits becomes a dead letter. Its time does not run while the instance stops.
-func (m move) expiry(w waiting) time.Time {
-	if m.seenAt.After(w.since) {
-		return m.seenAt.Add(process.DefaultTimeout)
-	}
-	return w.since.Add(process.DefaultTimeout)
-}
 
 // A returned is a message that the activation of an epoch has sent back.
 type returned struct {

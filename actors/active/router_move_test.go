@@ -53,9 +53,9 @@ func TestARouterWaitsForWhatComesBackOverASlowLink(t *testing.T) {
 		defer unlink()
 		leaving := &departure.Departure{}
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(takesAll))
 		time.AfterFunc(50*time.Millisecond, func() { // after the router's knock, and before its messages
-			leaving.Close()
+			leaving.BeginDrain()
 			shut()
 		})
 
@@ -85,9 +85,9 @@ func TestARouterWaitsAsLongAsItsBacklogComesBack(t *testing.T) {
 		defer unlink()
 		leaving := &departure.Departure{}
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(takesAll))
 		time.AfterFunc(50*time.Millisecond, func() {
-			leaving.Close()
+			leaving.BeginDrain()
 			shut()
 		})
 
@@ -142,9 +142,9 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 			}
 		}
 		leaving := &departure.Departure{}
-		leaving.Close()
+		leaving.BeginDrain()
 		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
-		instance := there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {}))
+		instance := there.Root.Spawn(takesAll)
 		doors.Open(there, "unused/app", 1, role, instance)()
 		lingers("without routers", &active.Routers{}, there, 0)
 
@@ -154,7 +154,7 @@ func TestAMemberLingersOnlyForRouters(t *testing.T) {
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		here.Root.Send(router, wrapperspb.Int64(1))
 		lingers("with an empty router", routers, here, 0)
-		leaving.Close()
+		leaving.BeginDrain()
 		shut()
 		lingers("with a router on another member", &active.Routers{}, there, time.Second)
 		here.Root.Send(router, wrapperspb.Int64(2))
@@ -188,7 +188,7 @@ func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 		}()
 		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
 		defer routers.Close()
-		defer doors.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))()
+		defer doors.Open(there, "till/app", 1, leavingRole{t.Context()}, there.Root.Spawn(takesAll))()
 		c.choose(&activation{epoch: 1})
 		router := active.New(here, "till/app", firstThere{c}, routers).Router()
 		for n := range int64(5) {
@@ -200,7 +200,7 @@ func TestARouterLogsWhatItLosesToASilentMember(t *testing.T) {
 			actorstest.Sleep(time.Second)
 			hasStopped.Store(true)
 		}
-		actorstest.Sleep(time.Minute)
+		actorstest.Sleep(2 * time.Minute)
 		if got := log.String(); strings.Count(got, "last messages") != 1 || strings.Count(got, "drops messages") != 1 {
 			t.Errorf("the log:\n%s", got)
 		}
@@ -216,13 +216,13 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 			var inOrder atomic.Int64
 			instance := there.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
 				if msg, is := ctx.Message().(*doors.Message); is {
-					n := msg.Envelope().Message.(*wrapperspb.Int64Value).GetValue()
-					inOrder.CompareAndSwap(n, n+1)
+					if sent, ok := msg.Take(); ok {
+						n := sent.(*wrapperspb.Int64Value).GetValue()
+						inOrder.CompareAndSwap(n, n+1)
+					}
 				}
 			}))
-			failing := &departure.Departure{}
-			failing.SetTree(struct{ departure.Tree }{})
-			role := leavingRole{context.WithValue(t.Context(), departure.Key{}, failing)}
+			role := leavingRole{t.Context()}
 			const failsAt = 998 * time.Millisecond
 			time.AfterFunc(failsAt, doors.Open(there, "till/app", 1, role, instance))
 			time.AfterFunc(failsAt+down, func() { doors.Open(there, "till/app", 1, role, instance) })
@@ -244,7 +244,7 @@ func TestARouterLosesNothingWhileAFailedTreeStops(t *testing.T) {
 				t.Errorf("down for %v: %d messages have arrived in order", down, inOrder.Load())
 			}
 			doors.Open(there, "till/app", 1, role, instance)()
-			if err := here.Root.RequestFuture(router, wrapperspb.Int64(-1), 12*time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			if err := here.Root.RequestFuture(router, wrapperspb.Int64(-1), doors.LongestMove+12*time.Second).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
 				t.Errorf("without a restart: %v", err)
 			}
 			actorstest.Sleep(2 * time.Second) // until the link is empty
@@ -273,7 +273,7 @@ func TestAFarRouterKeepsItsOrderAcrossAFailedStart(t *testing.T) {
 				switch msg := ctx.Message().(type) {
 				case time.Duration:
 					time.Sleep(msg)
-					failing.FailStart()
+					failing.Close()
 					ctx.Send(ctx.Self(), "done")
 				case *doors.Message:
 					time.Sleep(each)
@@ -326,7 +326,7 @@ func TestADoorTakesMessagesAgainAlthoughAllThatWentBackHaveExpired(t *testing.T)
 			return here.Root.RequestFuture(router, wrapperspb.Int64(1), 120*time.Millisecond).Wait()
 		}
 		_ = ask() // this one waits for a knock
-		failing.FailStart()
+		failing.Close()
 		shut()
 		if ask() == nil {
 			t.Error("a start that has failed has answered")

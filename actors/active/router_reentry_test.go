@@ -60,7 +60,7 @@ func TestWhoeverHearsOfARoutersLossMaySendToThatRouter(t *testing.T) {
 			s.choose(&activation{epoch: 1})
 			s.send(wrapperspb.Int64(1))
 			actorstest.Sleep(100 * time.Millisecond)
-			failing.FailStart()
+			failing.Close()
 			shut()
 			s.system.Root.RequestFuture(s.router, wrapperspb.Int64(2), time.Microsecond)
 			s.send(wrapperspb.Int64(3))
@@ -98,7 +98,7 @@ func TestWhoeverHearsOfARoutersLossMaySendToThatRouter(t *testing.T) {
 					there.EventStream.Subscribe(func(any) { hears("subscriber") })
 					replies := hookAt(here, "replies", func() { hears("reply address") })
 					lose(scene{c, there, func(msg any) { here.Root.RequestWithCustomSender(router, msg, replies) }, router})
-					if actorstest.Sleep(3 * process.DefaultTimeout); !hasReported.Load() {
+					if actorstest.Sleep(doors.LongestMove + 3*process.DefaultTimeout); !hasReported.Load() {
 						t.Errorf("heard of the loss: %v, but no report was sent", hasHeard.Load())
 					}
 				})

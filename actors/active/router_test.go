@@ -77,6 +77,7 @@ func TestAFutureCountsOnlyForTheActivationThatHasGotIt(t *testing.T) {
 		ask := func() *actor.PID { return c.system.Root.RequestFuture(target.Router(), "who?", time.Second).PID() }
 		first := c.receive(1, func(any) {})
 		ask()
+		time.Sleep(time.Millisecond)
 		first.leave()
 		c.receive(2, func(sent any) {
 			if sent != "who?" {

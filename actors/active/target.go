@@ -100,6 +100,9 @@ func (t *Target) locate() (location, bool) {
 	return location{address, now.Epoch}, ok
 }
 
+// isPlaced reports whether the cluster has chosen a member, also one that cannot be reached.
+func (t *Target) isPlaced() bool { return t.source.Activation() != Activation{} }
+
 func (t *Target) doorAt(at location) *actor.PID {
 	return actor.NewPID(at.address, doors.ID(t.instance, at.epoch))
 }

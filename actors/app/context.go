@@ -88,6 +88,7 @@ func Enter(e Entry) (ctx *Context, leave func()) {
 		ctx.left.Store(true)
 		ctx.leaving.Unlock()
 		cancel(ErrLeft)
+		ctx.departure.Close()
 	}
 }
 

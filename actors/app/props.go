@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -164,19 +164,17 @@ func (a *actorApp) Stop(ctx *Context) ([]byte, error) {
 		return nil, nil
 	}
 	err := guard.end()
-	guard.warnOfBacklog("actors have stopped before their messages", int(guard.dropped.Load()))
-	if late := guard.late.Swap(0); late > 0 {
-		ctx.Logger().Warn("messages came after the role had ended", slog.String("actor", guard.top.Load().GetId()), slog.Uint64("items", late))
-	}
+	guard.warnOfDropped(ctx.Logger())
 	if err != nil {
 		a.unended = guard
 		return nil, err
 	}
 	a.unended = nil
-	if left := guard.handover.Load(); left != nil {
-		return left.state, nil
+	state, incomplete := guard.entry.Load().handovers.forSuccessor()
+	if incomplete != "" {
+		ctx.departure.LostHandover.Store(&incomplete)
 	}
-	return nil, nil
+	return state, nil
 }
 
 // Health finds that the top actor, or the one that takes the calls, hangs in a message.
@@ -190,15 +188,21 @@ func (a *actorApp) Health(ctx context.Context) error {
 
 // Relay implements appctrl.Relay: it passes a message on to the actor that takes the calls.
 func (a *actorApp) Relay(ctx *Context, envelope *actor.MessageEnvelope) {
-	if guard := a.now.Load(); guard != nil {
-		if guard.route.send(envelope) {
-			return
+	guard := a.now.Load()
+	if guard == nil { // the role has ended, so the door has sent back what it could
+		if departure.StampOf(envelope).Ticket == 0 {
+			refuse(ctx.System(), frontOf(ctx), envelope)
 		}
-		top := guard.top.Load()
-		if proc, runs := ctx.System().ProcessRegistry.GetLocal(top.GetId()); runs {
-			proc.SendUserMessage(top, delegate(envelope, top, guard.route.front()))
-			return
-		}
+		return
 	}
-	refuse(ctx.System(), frontOf(ctx), envelope)
+	if guard.route.send(envelope) {
+		return
+	}
+	top := guard.top.Load()
+	if proc, runs := ctx.System().ProcessRegistry.GetLocal(top.GetId()); runs {
+		guard.passTo(proc, top, guard.topIsRouter.Load(), envelope)
+		return
+	}
+	ctx.departure.Close()
+	guard.turnAway(frontOf(ctx), envelope)
 }

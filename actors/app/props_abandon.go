@@ -60,9 +60,7 @@ func (g *mailGuard) abandon(how string) error {
 		abandonedTrees.Delete(g)
 	}()
 	failure := fmt.Errorf("app: %s", why)
-	for _, call := range g.role().departure.OpenCalls() {
-		process.Respond(call, nil, &process.ExitError{Who: g.route.front(), Reason: failure, Taken: true})
-	}
+	g.role().departure.EndCalls(&process.ExitError{Who: g.route.front(), Reason: failure, Taken: true})
 	for _, s := range busy { // their parents can end, and the names that they have registered are free
 		process.Abandon(parentContext{s.actor.ctx, s.actor.parent}, s.actor.pid)
 	}

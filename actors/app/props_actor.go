@@ -23,6 +23,8 @@ type treeActor struct {
 	guard       *mailGuard
 	ctx         hostContext
 	pid, parent *actor.PID
+	spawner     *treeActor // the actor that has spawned it or its pool; nil at the top
+	number      uint8      // tells the actor from its siblings, if it has no name
 	proc        actor.Process
 	mailbox     actor.Mailbox // set before connected
 	isTop       bool          // the top actor, or a worker if that is a pool
@@ -37,12 +39,17 @@ type treeActor struct {
 	ended      atomic.Bool
 	givesWay   atomic.Bool // the actor waits at the gate, which is no hang
 	evicted    atomic.Bool // the actor's name has gone to a later instance
-	// isUnflushed is true while the actor has not come to a flushMark, so it is busy with what it got before the stop.
-	isUnflushed atomic.Bool
-	// takenInStop counts the messages that the actor has taken from its mailbox since a planned stop began.
-	takenInStop atomic.Int32
+	// isOwing is true while a planned stop knows of accepted work that the actor has not finished.
+	isOwing atomic.Bool
+	// isRestless is true for an actor of the tree's start whose mailbox has not been empty after any message, as that of a poller.
+	isRestless atomic.Bool
+	// turnBegan is the time.Duration from the tree's birth to the beginning of the actor's latest message.
+	turnBegan atomic.Int64
 
-	promoted bool // the incarnation has got Promoted; only the actor's turn uses this
+	childNumbers childNumbers // guarded by the tree
+
+	hasHandedOver bool // the actor has called HandOver in the stop of its tree; only its turn uses this
+	promoted      bool // the incarnation has got Promoted; only the actor's turn uses this
 }
 
 // A hostContext is protoactor's own context of an actor.
@@ -111,8 +118,7 @@ func (a *treeActor) SendUserMessage(pid *actor.PID, msg any) {
 
 // leaveVacancy keeps the subscriptions of an actor that ends with its tree, and has a name that the next tree may use again.
 func (a *treeActor) leaveVacancy() {
-	endsWithTree := a.guard.failure() != nil || a.guard.tree.stopping.Load()
-	if endsWithTree && !strings.Contains(a.pid.GetId(), "$") {
+	if a.guard.isEnding() && !strings.Contains(a.pid.GetId(), "$") {
 		process.LeaveVacancy(a.guard.tree.system, a.pid.GetId())
 	}
 }
@@ -166,6 +172,7 @@ func (a *treeActor) giveWay() (sched.Handler, time.Time) {
 		a.givesWay.Store(false)
 		now = time.Now()
 	}
+	a.turnBegan.Store(int64(now.Sub(a.guard.tree.born)))
 	return gate.Begin(), now
 }
 
@@ -173,7 +180,8 @@ func (a *treeActor) giveWay() (sched.Handler, time.Time) {
 type probedMailbox struct {
 	actor.Mailbox
 	tree    *tree
-	invoker invoker // set during the spawn, so senders must not read it
+	invoker invoker                   // set during the spawn, so senders must not read it
+	actor   atomic.Pointer[treeActor] // the invoker's actor, for senders
 }
 
 var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
@@ -185,6 +193,7 @@ func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispat
 		primed, isPrimed := m.Mailbox.(process.PrimedMailbox)
 		a.mailbox, a.isPlain = m.Mailbox, isPrimed && primed.IsDefault() && reflect.TypeOf(d) == defaultDispatcher
 		m.invoker = invoker{c, a}
+		m.actor.Store(a)
 		to = &m.invoker
 	}
 	m.Mailbox.RegisterHandlers(to, d)
@@ -192,14 +201,29 @@ func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispat
 
 // PostUserMessage implements actor.Mailbox.
 func (m *probedMailbox) PostUserMessage(msg any) {
+	if b := m.tree.backlog.Load(); b != nil && m.actor.Load() != nil {
+		b.post(m.actor.Load(), msg, false, m.Mailbox.PostUserMessage)
+		return
+	}
 	m.Mailbox.PostUserMessage(msg)
-	m.tree.notePost()
 }
 
-// PostSystemMessage implements actor.Mailbox. The start or the end of an actor may be a step of a job too.
+// PostSystemMessage implements actor.Mailbox.
 func (m *probedMailbox) PostSystemMessage(msg any) {
+	if b := m.tree.backlog.Load(); b != nil && m.actor.Load() != nil && mayBeStep(msg) {
+		b.post(m.actor.Load(), msg, true, m.Mailbox.PostSystemMessage)
+		return
+	}
 	m.Mailbox.PostSystemMessage(msg)
-	m.tree.notePost()
+}
+
+// mayBeStep reports whether a system message can be a step of a job, as the start or the end of an actor and a continuation can.
+func mayBeStep(msg any) bool {
+	switch msg.(type) {
+	case probe, actor.MailboxMessage, *actor.Watch, *actor.Unwatch:
+		return false
+	}
+	return true
 }
 
 // An invoker takes an actor's messages from its mailbox. It is a context too, because the mailbox of package process asks for one.
@@ -209,7 +233,33 @@ type invoker struct {
 }
 
 // InvokeSystemMessage implements actor.MessageInvoker.
-func (i *invoker) InvokeSystemMessage(msg any) { i.actor.invokeSystem(msg) }
+func (i *invoker) InvokeSystemMessage(msg any) {
+	if b := i.actor.guard.tree.backlog.Load(); b != nil && mayBeStep(msg) {
+		b.beginTurn(i.actor, msg, true)
+		defer b.endTurn(i.actor)
+	}
+	i.actor.invokeSystem(msg)
+}
+
+// InvokeUserMessage implements actor.MessageInvoker.
+func (i *invoker) InvokeUserMessage(msg any) {
+	a, g := i.actor, i.actor.guard
+	if a.ended.Load() {
+		a.dispose(msg)
+		return
+	}
+	if b := g.tree.backlog.Load(); b != nil {
+		b.beginTurn(a, msg, false)
+		defer b.endTurn(a)
+	}
+	if p, isPosted := msg.(*posted); isPosted {
+		g.posted = p
+		i.hostContext.InvokeUserMessage(&p.envelope)
+		g.posted = nil
+		return
+	}
+	i.hostContext.InvokeUserMessage(msg)
+}
 
 // invokeSystem and receive keep their receiver in their frames, by which stackOf finds the actor's goroutine.
 func (a *treeActor) invokeSystem(msg any) {

@@ -1,241 +1,272 @@
 package app
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"log/slog"
 	"maps"
-	"math"
-	"runtime/debug"
-	"sync/atomic"
+	"reflect"
+	"sync"
 	"time"
 )
 
-// What user code has passed on cannot go back to a router, so a planned stop works it off with the role still held:
+// What user code has passed on cannot go back to a router, so a planned stop finishes it with the role still held:
 //
-//  1. A round waits for the messages that were in the mailboxes at its start, or were being handled.
-//  2. If a handler has sent anything to an actor of the tree meanwhile, another round follows. What a timer or a goroutine sends asks for
-//     no round, since those go on for as long as the role does.
-//  3. But if such messages to an actor cease, they may have come from the goroutines of a handler. They get a round, once for each actor.
-//  4. If a round cannot be finished, the messages that are left count as dropped.
-//
-// Calls wait meanwhile. Only the user knows whether the messages are worth that: they may be ticks, or jobs that the successor finds in a
-// database. So without Actor.FinishBacklog only a short backlog is waited for, and the rest fails no move.
+//  1. Accepted is what the actors handle or have in their mailboxes when the backlog begins.
+//  2. So is all that the handler of an accepted message sends within the tree, unless that goes round in a circle, as the polls of a poller
+//     do. With Actor.FinishBacklog a circle counts too.
+//  3. Any other message is a stray. Timers, goroutines and other applications send those for as long as the role lasts.
+//  4. If the strays of an actor cease, they may have come from the goroutines of a handler. They are accepted, once for each actor.
+//  5. A message that comes again and again is a tick. Its copies among the accepted messages are skipped, and are no loss.
+//  6. When the backlog is closed, the accepted messages that are left become dead letters, and count as lost.
 
-const (
-	// shortGraces is the time for a short backlog, in multiples of the grace. A call with the default timeout outlasts it.
-	shortGraces = 2
-	// ceasedAfter is the time without a new message after which nothing feeds a mailbox any more.
-	ceasedAfter = time.Second
-	// roundLookEvery is the time between two looks at a round.
-	roundLookEvery = 10 * time.Millisecond
-)
+// A backlog follows the accepted work of a tree that has not come to rest in a planned stop.
+type backlog struct {
+	guard  *mailGuard
+	limits stopLimits
 
-// A queue is one look at an actor's mailbox during a planned stop.
+	mu       sync.Mutex
+	queues   map[uintptr]*queue // by the address of the actor, as a stack shows it
+	owing    map[*queue]bool    // the queues that have accepted work
+	isClosed bool
+	dropped  int // accepted messages that no handler has got
+}
+
+// A queue is what a backlog knows of one actor. Positions count the messages of its mailbox from the beginning of the backlog.
 type queue struct {
-	taken   int // the messages that the actor has taken since the stop began
-	waiting int
+	actor    *treeActor
+	taken    int // messages that the actor has begun
+	finished int // messages that it has finished
+	arrived  int // messages that have come since the beginning
+
+	acceptedTo int                    // all messages before this position are accepted
+	dueTo      int                    // no message from this position on is accepted
+	feeds      map[reflect.Type]*feed // by the type of the messages that have come
+	posting    int                    // accepted messages that are on their way into the mailbox
+	generation int                    // rises with each accepted message, so that an earlier probe settles nothing
+	isProbed   bool                   // a probe is on its way
+	turn       *step                  // the accepted message that the actor handles; nil if there is none
+	isInherent bool                   // the actor is still in the message that it handled at the beginning
+	stray      any                    // the latest stray
+	tick       any                    // a stray that has come again
+	isPoller   bool                   // the latest stray is one with which the actor keeps itself busy
+	hadStrays  bool                   // the actor's strays have been accepted
 }
 
-func (q queue) arrived() int { return q.taken + q.waiting }
-
-// leftOf returns how many of the messages of an earlier look still wait.
-func (q queue) leftOf(earlier queue) int {
-	return max(0, min(q.waiting, earlier.arrived()-q.taken))
-}
-
-func (a *treeActor) queue() queue {
-	return queue{taken: int(a.takenInStop.Load()), waiting: a.backlog()}
-}
-
-// atStake returns how many waiting messages the end of the role would cost.
-func (a *treeActor) atStake() int {
-	switch q := a.queue(); {
-	case !a.isUnflushed.Load():
-		return q.waiting
-	case q.taken == 0: // the front is still in one message, and will send back what waits behind that
-		return 0
-	default:
-		return max(0, q.waiting-1) // less the flushMark
-	}
-}
-
-// countDropped notes messages that an actor has ended too early for, if it is a descendant in a tree that is on its way out.
-func (a *treeActor) countDropped(messages int) {
-	if messages == 0 || a.isTop {
-		return
-	}
-	if g := a.guard; g.role().departure.IsClosed() || !g.serves() {
-		g.dropped.Add(int64(messages))
-	}
-}
-
-// A backlog has the mailboxes of a tree in which messages wait.
-type backlog map[*treeActor]queue
-
-func (t *tree) backlog() backlog {
-	b := backlog{}
-	for _, a := range t.living() {
-		if q := a.queue(); q.waiting > 0 {
-			b[a] = q
-		}
-	}
+func newBacklog(g *mailGuard) *backlog {
+	b := &backlog{guard: g, limits: g.stopLimits(), queues: map[uintptr]*queue{}, owing: map[*queue]bool{}}
+	g.tree.backlog.Store(b)
 	return b
 }
 
-// isRefillOf reports whether the same mailboxes have only new messages, and no fewer.
-func (b backlog) isRefillOf(earlier backlog) bool {
-	for a, was := range earlier {
-		if b[a].waiting < was.waiting || b[a].leftOf(was) > 0 {
-			return false
-		}
+// queueOf is called with mu held.
+func (b *backlog) queueOf(a *treeActor) *queue {
+	address := reflect.ValueOf(a).Pointer()
+	if b.queues[address] == nil {
+		b.queues[address] = &queue{actor: a}
 	}
-	return len(b) == len(earlier)
+	return b.queues[address]
 }
 
-// hasShortQueue reports whether an actor would empty its mailbox within shortGraces, at the pace that it has had during the grace.
-func (b backlog) hasShortQueue() bool {
-	for a, q := range b {
-		if n := a.atStake(); n > 0 && n <= shortGraces*q.taken {
-			return true
+// accept makes accepted work of all that some actors handle or have waiting.
+func (b *backlog) accept(actors []*treeActor) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, a := range actors {
+		q := b.queueOf(a)
+		q.isInherent = q.taken == q.finished
+		q.acceptedTo = q.taken + max(a.backlog(), 0)
+		q.dueTo = q.acceptedTo
+		if q.turn == nil {
+			q.turn = &step{actor: a}
 		}
-	}
-	return false
-}
-
-// left returns how many of the backlog's messages still wait.
-func (b backlog) left() (n int) {
-	for a, was := range b {
-		n += a.queue().leftOf(was)
-	}
-	return n
-}
-
-// awaitRound reports whether the actors have finished all that they have now before ctx has ended, and with no standstill of hangAfter.
-func (t *tree) awaitRound(ctx context.Context, hangAfter time.Duration) bool {
-	b := t.backlog()
-	for left := b.left(); left > 0; left = b.left() {
-		if !happensWithin(ctx, hangAfter, func() bool { return b.left() < left }) {
-			return false
-		}
-	}
-	var busy atomic.Int64
-	for _, a := range t.living() {
-		busy.Add(1)
-		a.proc.SendSystemMessage(a.pid, probe(func() { busy.Add(-1) }))
-	}
-	return happensWithin(ctx, hangAfter, func() bool { return busy.Load() == 0 })
-}
-
-// awaitRounds reports whether the backlog is finished.
-func (t *tree) awaitRounds(ctx context.Context, hangAfter time.Duration) bool {
-	defer t.isLastRound.Store(false)
-	hadRound := arrivals{}
-	for {
-		t.isLastRound.Store(true)
-		before := t.arrivals()
-		if !t.awaitRound(ctx, hangAfter) {
-			return false
-		}
-		if !t.isLastRound.Swap(false) {
-			continue
-		}
-		fed := t.arrivals()
-		maps.DeleteFunc(fed, func(a *treeActor, n int) bool { return n <= before[a] || hadRound[a] > 0 })
-		ceased := fed.ceased(ctx)
-		if len(ceased) == 0 {
-			return true
-		}
-		maps.Copy(hadRound, ceased)
+		b.owe(q)
 	}
 }
 
-// arrivals counts, for each actor, the messages that it has taken since the stop began, and those that wait for it.
-type arrivals map[*treeActor]int
-
-func (t *tree) arrivals() arrivals {
-	all := arrivals{}
-	for _, a := range t.living() {
-		all[a] = a.queue().arrived()
+func (b *backlog) owe(q *queue) {
+	q.generation++
+	if !q.actor.ended.Load() {
+		b.owing[q] = true
+		q.actor.isOwing.Store(true)
 	}
-	return all
 }
 
-// ceased returns the actors that get no further message within ceasedAfter.
-func (earlier arrivals) ceased(ctx context.Context) arrivals {
-	quiet := maps.Clone(earlier)
-	happensWithin(ctx, ceasedAfter, func() bool {
-		maps.DeleteFunc(quiet, func(a *treeActor, n int) bool { return a.queue().arrived() > n })
-		return len(quiet) == 0
+func (b *backlog) acquit(q *queue) {
+	delete(b.owing, q)
+	q.actor.isOwing.Store(false)
+}
+
+// waiting returns how many accepted messages may still be in the mailbox.
+func (q *queue) waiting() int { return max(0, min(q.dueTo-q.taken, q.actor.backlog())) }
+
+// beginTurn is called in the actor's turn, before a message of its mailbox or a system message.
+func (b *backlog) beginTurn(a *treeActor, msg any, isSystem bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	q, kind := b.queueOf(a), kindOf(msg)
+	if q.isInherent && !isSystem { // no probe has come first, so the mailbox may have given the message out before accept has counted
+		q.acceptedTo++
+		q.dueTo++
+	}
+	q.turn, q.isInherent = nil, false
+	isDue := q.posting > 0 || q.taken < q.dueTo || isSystem
+	switch f := q.feeds[kind]; {
+	case !b.owing[q]:
+	case isDue && f != nil && f.step != nil:
+		q.turn = f.step
+	case !isSystem && q.taken < q.acceptedTo:
+		q.turn = &step{actor: a, kind: kind}
+	case !isDue:
+		b.acquit(q)
+	}
+	if !isSystem {
+		q.taken++
+	}
+}
+
+// endTurn follows beginTurn.
+func (b *backlog) endTurn(a *treeActor) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	q := b.queueOf(a)
+	q.turn, q.finished = nil, q.taken
+}
+
+// skips reports whether the message that an actor has just taken is kept from its handler, because it is a surplus tick, or is too late.
+func (b *backlog) skips(a *treeActor, msg any) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	q := b.queueOf(a)
+	switch {
+	case q.turn == nil:
+		return false
+	case q.taken <= q.acceptedTo && isSame(bodyOf(msg), q.tick):
+		return true
+	case b.isClosed:
+		b.dropped++
+	}
+	return b.isClosed
+}
+
+// settle runs as a probe, and so between two messages.
+func (b *backlog) settle(q *queue, generation int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	q.isProbed, q.isInherent, q.turn = false, false, nil
+	if q.generation == generation && q.posting == 0 && q.waiting() == 0 {
+		b.acquit(q)
+	}
+}
+
+// isFinished reports whether no accepted work is left that is worth the wait. It probes the actors that seem to have some.
+func (b *backlog) isFinished() bool { return !b.hasOwing(b.waitsFor) }
+
+// isDiscarded reports whether a closed backlog has no message left in a mailbox.
+func (b *backlog) isDiscarded() bool {
+	return !b.hasOwing(func(q *queue) bool { return b.left(q) > 0 })
+}
+
+func (b *backlog) hasOwing(such func(*queue) bool) (has bool) {
+	probes := map[*treeActor]probe{}
+	b.mu.Lock()
+	for q := range b.owing {
+		has = has || such(q)
+		if generation := q.generation; !q.isProbed {
+			q.isProbed = true
+			probes[q.actor] = func() { b.settle(q, generation) }
+		}
+	}
+	b.mu.Unlock()
+	for a, p := range probes { // without the lock, since a dispatcher may run them at once
+		a.proc.SendSystemMessage(a.pid, p)
+	}
+	return has
+}
+
+// waitsFor reports whether an actor keeps the role. One that hangs does not. Nor does one whose only work is a message that may last for
+// as long as the role: it has run for the whole drain timeout already, or the actor has never been idle since the start.
+func (b *backlog) waitsFor(q *queue) bool {
+	a := q.actor
+	began := a.guard.tree.born.Add(time.Duration(a.turnBegan.Load()))
+	isEndless := a.isRestless.Load() || time.Since(began) >= b.guard.role().departure.DrainTimeout
+	switch {
+	case q.turn == nil && q.taken > q.finished: // the actor handles a stray
+		return q.posting > 0 || q.waiting() > 0
+	case q.turn == nil || !q.isProbed || a.givesWay.Load():
+		return true
+	case b.guard.hangs(stall{a, &began}, b.limits):
+		return false
+	}
+	return b.guard.declared.FinishBacklog || !q.isInherent || !isEndless || q.waiting() > 0
+}
+
+// ceased returns the actors whose strays have ceased, and that are still busy with them.
+func (b *backlog) ceased(ctx context.Context) (actors []*treeActor) {
+	arrived := map[*queue]int{}
+	b.mu.Lock()
+	for _, q := range b.queues {
+		if q.stray != nil && !q.isPoller && !q.hadStrays {
+			arrived[q] = q.arrived
+		}
+	}
+	b.mu.Unlock()
+	watch, cancel := context.WithTimeout(ctx, ceasedAfter)
+	defer cancel()
+	happens(watch, func() bool {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		maps.DeleteFunc(arrived, func(q *queue, before int) bool { return q.arrived > before || !q.isBusy() })
+		return len(arrived) == 0
 	})
-	return quiet
-}
-
-// notePost runs in the goroutine that has put a message into a mailbox of the tree. Only the stack tells a handler from a timer: both
-// may send through the actor's context, or through the root.
-func (t *tree) notePost() {
-	if t.isLastRound.Load() && bytes.Contains(debug.Stack(), []byte("app.(*invoker).Invoke")) {
-		t.isLastRound.Store(false)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for q := range arrived {
+		q.hadStrays, q.tick = true, nil
+		actors = append(actors, q.actor)
 	}
+	return actors
 }
 
-// atStake is the sum over the living actors.
-func (t *tree) atStake() (n int) {
-	for _, a := range t.living() {
-		n += a.atStake()
-	}
-	return n
-}
+func (q *queue) isBusy() bool { return q.taken > q.finished || q.actor.backlog() > 0 }
 
-func happensWithin(ctx context.Context, limit time.Duration, hasHappened func() bool) bool {
-	for began := time.Now(); ctx.Err() == nil && time.Since(began) < limit; time.Sleep(roundLookEvery) {
-		if hasHappened() {
-			return true
+// close ends the wait.
+func (b *backlog) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.isClosed = true
+	for q := range b.owing {
+		mayBePoll := q.isInherent && !b.guard.declared.FinishBacklog
+		if q.turn != nil && !mayBePoll && b.left(q) == 0 {
+			b.dropped++ // the message under way
 		}
 	}
-	return false
 }
 
-// WorkOff implements departure.Tree.
-func (g *mailGuard) WorkOff(ctx context.Context, grace time.Duration) (dropped int) {
-	earlier, _ := g.flushed.Load().(backlog)
-	switch now := g.tree.backlog(); {
-	case g.declared.FinishBacklog:
-		if !g.tree.awaitRounds(ctx, g.backlogHangAfter()) {
-			dropped = max(1, g.tree.atStake()) // at least the message under way
-		}
-	case now.hasShortQueue() && !now.isRefillOf(earlier):
-		short, cancel := context.WithTimeout(ctx, shortGraces*grace)
-		defer cancel()
-		g.tree.awaitRounds(short, g.backlogHangAfter())
+// left returns how many accepted messages an actor has not come to. Those that the door has sent back are still in a front's mailbox.
+func (b *backlog) left(q *queue) int {
+	if q.actor.isFront() {
+		return max(0, q.waiting()-b.guard.role().departure.SentBack())
 	}
-	if errors.Is(ctx.Err(), context.Canceled) { // the tree has been at rest, so what has come since is no backlog
-		return 0
-	}
-	g.warnOfBacklog("the role ends before its actors have finished their messages", max(dropped, g.tree.atStake()))
-	return dropped
+	return q.waiting()
 }
 
-// Lost implements departure.Tree.
-func (g *mailGuard) Lost() int {
-	if g.declared.FinishBacklog && g.isCutShort.Load() {
-		return max(1, int(g.dropped.Load())) // at least the message under way
+// actorEnded counts what an actor leaves, unless its end is none of the tree's.
+func (b *backlog) actorEnded(a *treeActor) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	q := b.queueOf(a)
+	if b.owing[q] && b.isClosed {
+		b.dropped += b.left(q)
 	}
-	return 0
+	b.acquit(q)
 }
 
-func (g *mailGuard) warnOfBacklog(what string, messages int) {
-	if messages > 0 {
-		g.role().Logger().Warn("a backlog is left: with FinishBacklog, a planned move waits up to 30 s for it",
-			slog.String("reason", what), slog.Int("items", messages))
+// lost returns how many accepted messages no handler has got. Some may be left in the mailbox of an abandoned actor.
+func (b *backlog) lost() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	messages := b.dropped
+	for q := range b.owing {
+		messages += b.left(q)
 	}
-}
-
-// backlogHangAfter returns the time that one message of a backlog may take. There is no limit unless the user has set one.
-func (g *mailGuard) backlogHangAfter() time.Duration {
-	if limits := g.stopLimits(); limits.hangAfter > 0 && !limits.isPatient {
-		return limits.hangAfter
-	}
-	return math.MaxInt64
+	return messages
 }

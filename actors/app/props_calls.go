@@ -45,68 +45,48 @@ const maxHeld = 1024
 
 // A callee is one spawn of the Props of TakesCalls. Its fields are guarded by the callRoute.
 type callee struct {
-	pid    *actor.PID
-	proc   actor.Process
-	living int  // actors; a pool has several
-	plain  bool // the callee's mailbox drops queued calls at its end without an answer
+	pid      *actor.PID
+	proc     actor.Process
+	living   int // actors; a pool has several
+	isRouter bool
 }
 
 // A callRoute leads the messages of an activation to its present callee.
 type callRoute struct {
-	system *actor.ActorSystem
-	front  func() *actor.PID // the PID by which callers know the activation
-	// holdsOff is that of the mailGuard.
-	holdsOff  func(*actor.PID, *actor.MessageEnvelope) bool
+	guard     *mailGuard
 	hasCallee atomic.Bool
 
 	mu       sync.Mutex
 	callee   *callee // nil until one is spawned
 	held     []*actor.MessageEnvelope
-	expiry   *time.Timer                  // refuses what is held
-	flushing bool                         // a goroutine is delivering what is held
-	queued   map[*process.Request]*callee // calls in the mailbox of a plain callee
+	expiry   *time.Timer // refuses what is held
+	flushing bool        // a goroutine is delivering what is held
 }
 
+// front returns the PID by which callers know the activation.
+func (r *callRoute) front() *actor.PID { return r.guard.entry.Load().front }
+
 // join counts an actor of the callee that is about to start.
-func (r *callRoute) join(to *callee, a actor.Actor) {
-	_, answerer := a.(process.Answerer)
+func (r *callRoute) join(to *callee) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	to.living++
-	to.plain = answerer || !process.KnowsCalls(a)
 }
 
-// leave counts an actor of the callee that has ended. After the last, it refuses the calls that the callee has never looked at.
+// leave counts an actor of the callee that has ended.
 func (r *callRoute) leave(from *callee) (wasLast bool) {
-	var unseen []*process.Request
-	r.mu.Lock()
-	from.living--
-	wasLast = from.living == 0
-	for call, to := range r.queued {
-		if wasLast && to == from {
-			unseen = append(unseen, call)
-			delete(r.queued, call)
-		}
-	}
-	r.mu.Unlock()
-	for _, call := range unseen {
-		call.Refuse(r.front())
-	}
-	return wasLast
-}
-
-func (r *callRoute) taken(call *process.Request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.queued, call)
+	from.living--
+	return from.living == 0
 }
 
 // leadTo makes the callee whose spawn has returned pid the present one.
-func (r *callRoute) leadTo(to *callee, pid *actor.PID) {
+func (r *callRoute) leadTo(to *callee, pid *actor.PID, isRouter bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	to.pid = pid
-	if proc, runs := r.system.ProcessRegistry.GetLocal(pid.GetId()); runs {
+	to.pid, to.isRouter = pid, isRouter
+	if proc, runs := r.guard.tree.system.ProcessRegistry.GetLocal(pid.GetId()); runs {
 		to.proc = proc
 	}
 	r.callee = to
@@ -128,7 +108,7 @@ func (r *callRoute) send(envelope *actor.MessageEnvelope) bool {
 	r.mu.Lock()
 	if len(r.held) == maxHeld {
 		r.mu.Unlock()
-		refuse(r.system, r.front(), envelope)
+		r.guard.turnAway(r.front(), envelope)
 		return true
 	}
 	defer r.mu.Unlock()
@@ -147,13 +127,9 @@ func (r *callRoute) flush() {
 	}
 	r.flushing = true
 	for len(r.held) > 0 && r.callee.runs() {
-		to := r.callee
-		envelope := delegate(r.held[0], to.pid, r.front())
+		envelope := r.held[0]
 		r.held = slices.Delete(r.held, 0, 1)
-		if call, is := envelope.Message.(*process.Request); is && to.plain {
-			r.queued[call] = to
-		}
-		r.sendUnlocked(to, envelope)
+		r.sendUnlocked(*r.callee, envelope)
 	}
 	r.flushing = false
 	if len(r.held) == 0 {
@@ -163,10 +139,10 @@ func (r *callRoute) flush() {
 	}
 }
 
-func (r *callRoute) sendUnlocked(to *callee, envelope *actor.MessageEnvelope) {
+func (r *callRoute) sendUnlocked(to callee, envelope *actor.MessageEnvelope) {
 	r.mu.Unlock()
 	defer r.mu.Lock()
-	to.proc.SendUserMessage(to.pid, envelope)
+	r.guard.passTo(to.proc, to.pid, to.isRouter, envelope)
 }
 
 func (r *callRoute) disarm() {
@@ -183,9 +159,7 @@ func (r *callRoute) refuseHeld() {
 	r.disarm()
 	r.mu.Unlock()
 	for _, envelope := range held {
-		if !r.holdsOff(r.front(), envelope) {
-			refuse(r.system, r.front(), envelope)
-		}
+		r.guard.turnAway(r.front(), envelope)
 	}
 }
 

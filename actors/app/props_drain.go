@@ -2,31 +2,49 @@ package app
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"github.com/gendac/gendac/actors/internal/departure"
-	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A flushMark is closed when an actor has come to it in its mailbox. The actor does not see it.
-type flushMark chan struct{}
+const (
+	// restWithin is for how long a planned stop waits for a tree to come to rest, before it tells accepted work from other messages.
+	restWithin = time.Second
+	// ceasedAfter is the time without a new message after which nothing feeds a mailbox any more.
+	ceasedAfter = time.Second
+	// drainLookEvery is the time between two looks at a backlog.
+	drainLookEvery = 10 * time.Millisecond
+	// quickLooks is how often a tree is looked at as soon as a message has ended. A tree that stays busy is then looked at every millisecond.
+	quickLooks = 8
+)
 
-// IgnoreDeadLetterLogging keeps protoactor quiet if the actor has just ended.
-func (flushMark) IgnoreDeadLetterLogging() {}
-
-// quickLooks is how often Flush looks at a tree as soon as a message has ended. A tree that stays busy is then looked at every millisecond.
-const quickLooks = 8
-
-// Flush implements departure.Tree.
-func (g *mailGuard) Flush(ctx context.Context) {
-	for _, a := range g.fronts() {
-		a.flush(ctx)
+// Drain implements departure.Tree. Most trees come to rest at once. In any other, a backlog follows the accepted work.
+func (g *mailGuard) Drain(role context.Context) {
+	defer func() { g.isCutShort.Store(g.failure() != nil || g.isCutOff()) }()
+	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && role.Err() == nil }
+	if hasFailed() || g.tree.awaitRest(role) {
+		return
 	}
-	g.flushed.Store(g.tree.backlog())
-	for looks, stirred := 1, g.tree.stirred; !g.tree.isAtRest(ctx) && ctx.Err() == nil; looks++ {
+	b := newBacklog(g)
+	defer b.close()
+	for fed := g.tree.living(); len(fed) > 0; fed = b.ceased(role) {
+		b.accept(fed)
+		if !happens(role, func() bool { return hasFailed() || b.isFinished() }) || hasFailed() {
+			return
+		}
+	}
+}
+
+// awaitRest reports whether the tree has come to rest within restWithin.
+func (t *tree) awaitRest(role context.Context) bool {
+	ctx, cancel := context.WithTimeout(role, restWithin)
+	defer cancel()
+	for looks, stirred := 1, t.stirred; ctx.Err() == nil; looks++ {
+		if t.isAtRest(ctx) {
+			return true
+		}
 		if looks == quickLooks {
 			stirred = nil
 		}
@@ -35,7 +53,7 @@ func (g *mailGuard) Flush(ctx context.Context) {
 		case <-time.After(time.Millisecond):
 		}
 	}
-	g.isCutShort.Store(g.failure() != nil || g.isCutOff())
+	return false
 }
 
 // isAtRest reports whether the actors have finished what they have passed on to each other. That is so if each is found between two messages
@@ -45,6 +63,7 @@ func (t *tree) isAtRest(ctx context.Context) bool {
 	actors := t.living()
 	backlogs := make(chan int, len(actors))
 	for _, a := range actors {
+		a.busySince() // so that a hang counts from here
 		a.proc.SendSystemMessage(a.pid, probe(func() { backlogs <- a.backlog() }))
 	}
 	waiting := 0
@@ -59,66 +78,45 @@ func (t *tree) isAtRest(ctx context.Context) bool {
 	return waiting == 0 && t.isQuiet.Load()
 }
 
-// flushCallee lets a callee that is still in a message refuse its backlog, which its parent's Stop would overtake and drop.
-func (g *mailGuard) flushCallee(ctx context.Context) {
-	for _, a := range g.fronts() {
-		if !a.isTop && a.isUnflushed.Load() {
-			a.flush(ctx)
-		}
-	}
-}
-
-func (a *treeActor) flush(ctx context.Context) {
-	mark := make(flushMark)
-	a.isUnflushed.Store(true)
-	go a.proc.SendUserMessage(a.pid, mark) // a full mailbox may block
-	for ctx.Err() == nil && a.stoppingAt.Load() == nil {
+// happens reports whether a condition has come true before ctx has ended.
+func happens(ctx context.Context, isTrue func() bool) bool {
+	for !isTrue() {
 		select {
-		case <-mark:
-			return
 		case <-ctx.Done():
-		case <-time.After(lookEvery):
+			return false
+		case <-time.After(drainLookEvery):
 		}
 	}
+	return true
 }
 
-// holdsOff keeps new work from the front during a planned stop, and reports whether it has done so. Other messages still arrive while the
-// role is held, because the work under way may need them.
-func (g *mailGuard) holdsOff(who *actor.PID, envelope *actor.MessageEnvelope) bool {
-	return g.screen(who, envelope, departure.Stamp{}, false)
+// Lost implements departure.Tree.
+func (g *mailGuard) Lost() (messages int) {
+	if b := g.tree.backlog.Load(); b != nil {
+		messages = b.lost()
+	}
+	if g.isCutShort.Load() {
+		messages = max(messages, int(g.dropped.Load()))
+	}
+	return messages
 }
 
-// screen is holdsOff for a message whose stamp is either the given one or in its header. It takes the stamp off. A future that meets a jam is
-// held off too, if it has come through a router.
-func (g *mailGuard) screen(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp, isJammed bool) (isHeldOff bool) {
-	role := g.role()
-	g.stamps.Lock()
-	if stamp.Number == 0 {
-		stamp = departure.TakeStamp(envelope)
+// countDropped notes messages that an actor has ended too early for, if it is a descendant in a tree that is on its way out.
+func (a *treeActor) countDropped(messages int) {
+	if messages > 0 && !a.isFront() && a.guard.isOnItsWayOut() {
+		a.guard.dropped.Add(int64(messages))
 	}
-	isClosed := role.departure.IsClosed()
-	if stamp.Number != 0 && (isClosed || isJammed) {
-		if isClosed {
-			stamp.Return(role.System(), role.Instance(), role.Epoch(), envelope)
-		} else {
-			g.jam.shed(func() { refuse(g.tree.system, who, envelope) })
-		}
-		envelope.Header = map[string]string{heldOffHeader: "yes"} // the sender may use its own map again
-	}
-	isHeldOff = envelope.GetHeader(heldOffHeader) != ""
-	g.stamps.Unlock()
-	switch call, isCall := envelope.Message.(*process.Request); {
-	case isHeldOff && isCall:
-		role.departure.Forget(call.From)
-	case isClosed && isCall:
-		call.Refuse(who)
-		return true
-	}
-	return isHeldOff
 }
 
-// heldOffHeader tells the other workers of a broadcast pool, which share an envelope, that its message has been sent back or refused.
-const heldOffHeader = "gendac-held-off"
+// warnOfDropped logs the messages that the end of a tree has made dead letters.
+func (g *mailGuard) warnOfDropped(log *slog.Logger) {
+	if dropped := g.dropped.Load(); dropped > 0 {
+		log.Warn("actors have stopped before their messages, which are dead letters", slog.String("actor", g.top.Load().GetId()), slog.Int64("items", dropped))
+	}
+	if late := g.late.Swap(0); late > 0 {
+		log.Warn("messages came after the role had ended", slog.String("actor", g.top.Load().GetId()), slog.Uint64("items", late))
+	}
+}
 
 // Blocker implements departure.Tree.
 func (g *mailGuard) Blocker() (who, stack string) { return g.blockerOf(g.tree.busy()) }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
+	"github.com/gendac/gendac/actors/plumbing/handover"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -29,13 +31,11 @@ type mailGuard struct {
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
 	jam      jamWatch
-	flushed  atomic.Value              // the backlog when the fronts were flushed in a planned stop
 	idleForm atomic.Pointer[spawnForm] // the form of the latest spawn
 
-	topEnded     atomic.Bool              // the top actor has ended, so its name may be another's by now
-	isCutShort   atomic.Bool              // a failure or the end of the lease has met the drain of a planned stop
-	handoverLost atomic.Bool              // one actor has replaced the handover of another
-	handover     atomic.Pointer[handover] // the latest call of HandOver
+	topIsRouter atomic.Bool // the top is a pool or a group
+	topEnded    atomic.Bool // the top actor has ended, so its name may be another's by now
+	isCutShort  atomic.Bool // a failure or the end of the lease has met the drain of a planned stop
 
 	// The front writes these fields at each message, so they are far from those that its senders read.
 	stamps sync.Mutex // held while a stamp is taken off: the workers of a broadcast pool share an envelope
@@ -44,16 +44,15 @@ type mailGuard struct {
 
 // A treeEntry is one role of a tree.
 type treeEntry struct {
-	role          *Context
-	start         Start
-	front         *actor.PID // the PID by which callers know the activation
-	handoverTaken atomic.Bool
+	role      *Context
+	start     Start
+	front     *actor.PID // the PID by which callers know the activation
+	handovers handovers
 }
 
 func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 	g := &mailGuard{declared: declared, tree: newTree(role.System())}
-	g.route = callRoute{system: role.System(), front: func() *actor.PID { return g.entry.Load().front }, queued: map[*process.Request]*callee{}}
-	g.route.holdsOff = g.holdsOff
+	g.route.guard = g
 	g.jam = jamWatch{tree: g.tree, calls: outcome.Counter{Board: process.Outcomes(role.System()), Subject: outcome.Subject{Instance: role.Instance()}}}
 	g.ended = sync.OnceValue(g.watchEnd)
 	g.enter(role, s)
@@ -61,7 +60,9 @@ func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 }
 
 func (g *mailGuard) enter(role *Context, s Start) {
-	g.entry.Store(&treeEntry{role: role, start: s, front: frontOf(role)})
+	inherited := handover.Decode(s.Handover)
+	s.Handover, _ = handover.Split(s.Handover)
+	g.entry.Store(&treeEntry{role: role, start: s, front: frontOf(role), handovers: handovers{inherited: inherited}})
 	role.departure.SetTree(g)
 }
 
@@ -86,25 +87,16 @@ func (g *mailGuard) isCutOffAt(now time.Time) bool {
 	return g.tree.abandoned.Load() || leaseEndedAt(g.role(), now)
 }
 
-// turnAway refuses a message that is too late. A refusal is not refused in its turn.
-func (g *mailGuard) turnAway(who *actor.PID, envelope *actor.MessageEnvelope) {
-	if _, isRefusal := envelope.Message.(*actor.DeadLetterResponse); !isRefusal && !process.IsInternal(envelope.Message) {
-		g.late.Add(1)
-		refuse(g.tree.system, who, envelope)
-	}
+// isEnding reports whether the tree has failed, or has been told to stop.
+func (g *mailGuard) isEnding() bool { return g.failure() != nil || g.tree.stopping.Load() }
+
+// isOnItsWayOut reports whether the tree is ending, or its role is.
+func (g *mailGuard) isOnItsWayOut() bool {
+	return g.isEnding() || g.role().departure.Phase() != departure.Open
 }
 
 func (g *mailGuard) logPanic(id string, failure *process.PanicError) {
 	g.role().Logger().Error("panic in the application", slog.String("actor", id), slog.Any("panic", failure.Value), slog.String("stack", failure.Stack.String()))
-}
-
-// refuse tells the sender that nobody has handled a message.
-func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEnvelope) {
-	if call, is := envelope.Message.(*process.Request); is {
-		call.Refuse(who)
-		return
-	}
-	system.DeadLetter.SendUserMessage(who, envelope)
 }
 
 // fail ends the top actor, because the tree has failed. The first reason counts.
@@ -112,6 +104,7 @@ func (g *mailGuard) fail(id string, reason error) {
 	if !g.broken.CompareAndSwap(nil, &reason) {
 		return
 	}
+	g.role().departure.Close()
 	if failure := (*process.PanicError)(nil); errors.As(reason, &failure) {
 		g.logPanic(id, failure)
 	}

@@ -2,9 +2,16 @@ package app
 
 import (
 	"bytes"
-	"log/slog"
+	"fmt"
+	"maps"
+	"math/bits"
+	"strconv"
+	"strings"
+	"sync"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/plumbing/handover"
 )
 
 // StartOf returns why the application of Props that an actor belongs to was started. The result is the same in all its actors, also in one
@@ -16,38 +23,122 @@ func StartOf(c actor.Context) Start {
 	return Start{}
 }
 
-// TakeHandover returns a copy of what the predecessor has handed over, to the first caller among the application's actors. Later callers
-// get nil, so that a restarted actor does not go back to an outdated state. In a Warm application, call it at Promoted.
+// TakeHandover returns what the predecessor has handed over. It does so once, so that a restarted actor does not go back to an outdated
+// state. In a Warm application, call it at Promoted.
+//
+// If one actor has handed over, the first caller among the application's actors gets its state. If several have, each caller gets the state
+// of the actor that had its place in the tree: the same name below the same parents. Children without names count in the order of their
+// spawns. A caller whose place has handed over nothing gets the last state, if that is from an actor below it.
 func TakeHandover(c actor.Context) []byte {
-	g := guardOf(c)
-	if g == nil {
+	a := treeActorOf(c)
+	if a == nil {
 		return nil
 	}
-	now := g.entry.Load()
-	if now.handoverTaken.Swap(true) {
-		return nil
-	}
-	return bytes.Clone(now.start.Handover)
+	place := a.place()
+	now := a.guard.entry.Load()
+	now.handovers.mu.Lock()
+	defer now.handovers.mu.Unlock()
+	return bytes.Clone(now.handovers.inherited.Take(place))
 }
 
-// HandOver sets what an application of Props gives to its successor, under the rules of App.Stop. Call it in Terminate, or at
-// *actor.Stopping. An application has one handover: the last call before all its actors have ended counts. A warning is logged
-// when one actor first replaces another's state. In any other actor HandOver does nothing.
+// HandOver sets what an actor of an application of Props gives to its successor, under the rules of App.Stop. Call it in Terminate, or at
+// *actor.Stopping. Each actor's last call counts, and MaxHandover is for all together. If an actor panics in its stop before it has called
+// HandOver, the command that has asked for the move fails. In any other actor HandOver does nothing.
 func HandOver(c actor.Context, state []byte) {
-	g := guardOf(c)
-	if g == nil {
+	a := treeActorOf(c)
+	if a == nil {
 		return
 	}
-	next := &handover{state: bytes.Clone(state), by: c.Self().GetId()}
-	former := g.handover.Swap(next)
-	losesState := former != nil && former.by != next.by && !bytes.Equal(former.state, next.state)
-	if losesState && !g.handoverLost.Swap(true) {
-		g.role().Logger().Warn("an actor's handover is replaced by another's: an application has only one", slog.String("actor", former.by))
+	place := a.place()
+	a.hasHandedOver = a.guard.tree.stopping.Load()
+	h := &a.guard.entry.Load().handovers
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.left.Put(place, bytes.Clone(state))
+}
+
+// handovers are the states that one role of a tree has got, and those that it leaves.
+type handovers struct {
+	mu              sync.Mutex
+	inherited, left handover.Set
+}
+
+// forSuccessor returns what the actors have handed over. The states of named actors that no actor has taken go on with it.
+func (h *handovers) forSuccessor() (state []byte, incomplete string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	next := h.inherited.Untaken()
+	maps.DeleteFunc(next.States, func(place string, _ []byte) bool { return strings.Contains(place, unnamed) })
+	for place := range h.left.States {
+		if len(h.left.States) > 1 && strings.Contains(place, unnumbered) {
+			incomplete = fmt.Sprintf("more than %d children of one actor lack a name, so their successors cannot find their handovers", maxNumbered)
+		}
+	}
+	return next.With(h.left).Encode(), incomplete
+}
+
+// notePanicInStop notes that an actor of a tree that stops may not have come to its HandOver.
+func (a *treeActor) notePanicInStop() {
+	if a.guard.tree.stopping.Load() && !a.hasHandedOver {
+		a.guard.role().departure.LostHandover.Store(new("actor " + a.pid.GetId() + " has panicked in its stop, before any handover"))
 	}
 }
 
-// A handover is one call of HandOver.
-type handover struct {
-	state []byte
-	by    string // the id of the calling actor
+const (
+	unnamed     = "$"  // begins a name that Proto.Actor has made up
+	unnumbered  = "$?" // stands for such a name in a place, if the actor has no number
+	maxNumbered = 64
+)
+
+// childNumbers has a bit for each number that a living child without a name has.
+type childNumbers uint64
+
+// take returns the lowest free number, so that a child which replaces another gets the same. It is maxNumbered if none is free.
+func (n *childNumbers) take() uint8 {
+	number := bits.TrailingZeros64(^uint64(*n))
+	*n |= 1 << number
+	return uint8(number)
+}
+
+func (n *childNumbers) release(number uint8) { *n &^= 1 << number }
+
+// siblingNumbers returns the numbers among which an actor has one, or nil if it has a name. They are guarded by the tree.
+func (a *treeActor) siblingNumbers() *childNumbers {
+	switch {
+	case !strings.Contains(a.ownName(), unnamed):
+		return nil
+	case a.spawner == nil:
+		return &a.guard.tree.topNumbers
+	}
+	return &a.spawner.childNumbers
+}
+
+// ownName is the part of the actor's ID that follows that of the actor which has spawned it. For a worker it includes the name of its pool.
+func (a *treeActor) ownName() string {
+	switch {
+	case a.spawner != nil:
+		return strings.TrimPrefix(a.pid.GetId(), a.spawner.pid.GetId())
+	case a.isSoleTop():
+		return ""
+	}
+	return "/" + unnamed
+}
+
+// place returns a path that is the same for the actor and for its successor in another tree. That of the top actor is empty.
+func (a *treeActor) place() string {
+	var above string
+	if a.spawner != nil {
+		above = a.spawner.place()
+	}
+	names := strings.Split(a.ownName(), "/")
+	for i, name := range names {
+		prefix, _, isMadeUp := strings.Cut(name, unnamed)
+		switch {
+		case isMadeUp && a.number == maxNumbered:
+			names[i] = prefix + unnumbered + name
+		case isMadeUp:
+			names[i] = prefix + unnamed + strconv.Itoa(int(a.number))
+		}
+	}
+	return above + strings.Join(names, "/")
 }

@@ -15,6 +15,7 @@ import (
 type spawning struct {
 	guard    *mailGuard
 	under    *treeEntry // the tree's role when the spawn began
+	spawner  *treeActor // nil at the top
 	isTop    bool
 	made     []*treeActor
 	callee   *callee // nil unless the Props are those of TakesCalls
@@ -31,7 +32,8 @@ func (s *spawning) inherit(props *actor.Props) {
 
 func (s *spawning) add(c actor.Context) {
 	g := s.guard
-	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), isTop: s.isTop, bornLate: g.tree.stopping.Load()}
+	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.stopping.Load()}
+	a.isRestless.Store(!g.role().stopAwaitsWork.Load())
 	a.proc, _ = g.tree.system.ProcessRegistry.Get(a.pid)
 	if unmade, is := c.Actor().(process.Unmade); is {
 		s.panicked = unmade.ProducerPanic()
@@ -41,7 +43,7 @@ func (s *spawning) add(c actor.Context) {
 			s.callee = &callee{}
 		}
 		a.callee = s.callee
-		g.route.join(s.callee, c.Actor())
+		g.route.join(s.callee)
 	}
 	c.Set(a)
 	hostfields.Pin(a.pid, a)
@@ -104,6 +106,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		}
 		form := g.takeForm(props)
 		s := form.spawning
+		s.spawner = a
 		pid, err := next(system, id, form.props, parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {
@@ -121,7 +124,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 			a.proc.SendSystemMessage(a.pid, &actor.Terminated{Who: pid})
 		}
 		if s.callee != nil {
-			g.route.leadTo(s.callee, pid)
+			g.route.leadTo(s.callee, pid, !s.isSingle(pid))
 		}
 		return pid, nil
 	}
@@ -150,6 +153,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {
 		if !s.isSingle(pid) {
+			t.guard.topIsRouter.Store(true)
 			t.guard.addRouter(pid)
 		}
 		t.guard.top.Store(pid)

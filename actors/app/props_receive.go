@@ -8,7 +8,6 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,19 +21,18 @@ func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
 	handler, now := a.giveWay()
 	defer handler.End()
-	switch msg := envelope.Message.(type) {
+	switch envelope.Message.(type) {
 	case actor.SystemMessage, actor.AutoReceiveMessage:
 		a.receiveLifeCycle(next, c, envelope)
 	case actor.AutoRespond, actor.MessageBatch:
 		a.receiveAutomatic(next, c, envelope, now)
-	case flushMark:
-		a.isUnflushed.Store(false)
-		close(msg)
-		return
 	case promotion:
 		a.promote(next, c)
 	default:
 		a.receiveWork(next, c, envelope, now)
+	}
+	if a.isRestless.Load() && a.backlog() <= 0 {
+		a.isRestless.Store(false)
 	}
 	a.guard.tree.stir()
 	runtime.KeepAlive(a)
@@ -70,6 +68,14 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.countDropped(a.backlog())
 		a.ended.Store(true)
 		defer g.tree.remove(a)
+		defer func() { // a behaviour may end at this message
+			if behaviour, is := c.Actor().(process.Terminator); is && behaviour.HasTerminatePanicked() {
+				a.notePanicInStop()
+			}
+		}()
+		if a.isFront() || g.isOnItsWayOut() {
+			a.proc.SendSystemMessage(a.pid, &actor.ResumeMailbox{}) // after a panic, so that dispose gets what is left
+		}
 		if a.pid.GetId() == g.name.id {
 			g.releaseName()
 		}
@@ -87,10 +93,8 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 	_, isTouch := envelope.Message.(*actor.Touch)
 	_, isBatch := envelope.Message.(actor.MessageBatch)
 	_, isAnswered := envelope.Message.(actor.AutoRespond)
-	if isTouch || isBatch { // the parts of a batch have come before it, so a successor would get them twice
-		a.guard.stamps.Lock()
-		departure.TakeStamp(envelope)
-		a.guard.stamps.Unlock()
+	if isTouch && a.isFront() && !a.guard.claim(a.pid, envelope, a.postedStamp(envelope), false) {
+		return
 	}
 	endsDelivery := isBatch && isAnswered
 	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
@@ -103,26 +107,18 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 // receiveWork gives a plain actor that takes calls their bodies.
 func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, now time.Time) {
 	call, isCall := envelope.Message.(*process.Request)
-	if isCall && a.callee != nil {
-		a.guard.route.taken(call)
-	}
-	switch {
+	switch b := a.guard.tree.backlog.Load(); {
 	case a.isFront() && a.keepsOut(envelope):
+	case b != nil && !process.IsInternal(envelope.Message) && b.skips(a, envelope):
+		refuse(a.guard.tree.system, a.pid, envelope)
 	case !a.mayWork(envelope.Message, now):
-		a.guard.turnAway(a.pid, envelope)
+		a.guard.refuseLate(a.pid, envelope)
 	case isCall && !takesCallsItself(c.Actor()) && !call.Take():
 	case isCall && a.isFront() && !process.KnowsCalls(c.Actor()):
 		a.deliver(next, c, &actor.MessageEnvelope{Header: envelope.Header, Message: call.Body, Sender: envelope.Sender}, call)
 	default:
 		a.deliver(next, c, envelope, nil)
 	}
-}
-
-// keepsOut reports whether a front has refused a message, because of a planned stop or a jam.
-func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
-	jam := &a.guard.jam
-	isJammed := departure.IsFutureRequest(envelope) && jam.refuses(a)
-	return a.guard.screen(a.pid, envelope, a.postedStamp(envelope), isJammed) || jam.shedsCall(a, envelope)
 }
 
 // takesCallsItself reports whether an actor is a behaviour, which may still refuse a call and otherwise calls its Take.
@@ -161,6 +157,9 @@ func (a *treeActor) deliver(next actor.ReceiverFunc, c actor.ReceiverContext, en
 			failure := &process.PanicError{Value: v, Stack: process.TakeStack()}
 			if call != nil {
 				process.Respond(call.From, nil, &process.ExitError{Who: a.pid, Reason: failure, Taken: true})
+			}
+			if _, isStop := envelope.Message.(*actor.Stopping); isStop {
+				a.notePanicInStop()
 			}
 			switch {
 			case failsTree:

@@ -34,27 +34,6 @@ func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {
 	return true
 }
 
-// InvokeUserMessage implements actor.MessageInvoker.
-func (i *invoker) InvokeUserMessage(msg any) {
-	if i.actor.guard.role().departure.IsClosed() {
-		i.actor.takenInStop.Add(1)
-	}
-	p, isPosted := msg.(*posted)
-	endedWithTree := i.actor.ended.Load() && i.actor.guard.tree.stopping.Load()
-	switch g := i.actor.guard; {
-	case !isPosted && endedWithTree && departure.IsFutureRequest(msg):
-		g.tree.system.DeadLetter.SendUserMessage(i.actor.pid, msg) // protoactor would drop it, and its sender would hold up the stop
-	case !isPosted:
-		i.hostContext.InvokeUserMessage(msg)
-	case !i.actor.ended.Load():
-		g.posted = p
-		i.hostContext.InvokeUserMessage(&p.envelope)
-		g.posted = nil
-	case !g.holdsOff(i.actor.pid, actor.WrapEnvelope(p.stamp.PutOn(&p.envelope))):
-		g.turnAway(i.actor.pid, &p.envelope)
-	}
-}
-
 // postedStamp returns the stamp of the message that a front handles, if that has taken the shortcut.
 func (a *treeActor) postedStamp(envelope *actor.MessageEnvelope) departure.Stamp {
 	if g := a.guard; a.isTop && g.posted != nil && &g.posted.envelope == envelope {

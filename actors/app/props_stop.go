@@ -57,7 +57,7 @@ func (g *mailGuard) stopsInOrder() bool {
 
 // hangs reports whether a stop gives up on a message. A stall without an actor stands for the functions of Go.
 func (g *mailGuard) hangs(s stall, limits stopLimits) bool {
-	wouldFailCheck := s.actor != nil && s.actor.isUnflushed.Load() && s.actor.stoppingAt.Load() == nil && !g.declared.Unchecked
+	wouldFailCheck := s.actor != nil && s.actor.isFront() && s.actor.isOwing.Load() && s.actor.stoppingAt.Load() == nil && !g.declared.Unchecked
 	isSpared := limits.isPatient && g.stopsInOrder() && !wouldFailCheck
 	return !isSpared && limits.hangAfter > 0 && time.Since(*s.since) >= limits.hangAfter
 }
@@ -69,19 +69,15 @@ func (g *mailGuard) end() error {
 	began, limits := time.Now(), g.stopLimits()
 	inOrder, within := stopTimes(limits.timeout, limits.hangAfter)
 	isRetry := g.tree.stopping.Swap(true)
-	var drained time.Duration // the default stop timeout includes the drain
-	if !isRetry {
-		drained = g.role().departure.Elapsed()
-	}
 	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder+workFirst)
 	defer giveUpOrder()
 	g.role().departure.Overtime.Store(0)
 	if !isRetry {
-		g.beginStop(ordered, giveUpOrder, min(workFirst, within*4/5-drained))
+		g.beginStop(ordered, giveUpOrder, min(workFirst, within*4/5))
 	}
 	look := time.NewTicker(min(lookEvery, max(within/20, time.Millisecond)))
 	defer look.Stop()
-	orderEnds, timeout := time.After(inOrder-drained), time.After(within-drained)
+	orderEnds, timeout := time.After(inOrder), time.After(within)
 	var overtime time.Duration
 	for lastWork := began; ; {
 		select {
@@ -146,7 +142,9 @@ func (g *mailGuard) awaitWork(ordered context.Context, atMost time.Duration) {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ordered, atMost)
 	defer cancel()
-	g.flushCallee(ctx)
+	if b := g.tree.backlog.Load(); b != nil { // a stop would overtake what is left, and could not tell jobs from ticks
+		happens(ctx, b.isDiscarded)
+	}
 	if role.runningWork() == "" {
 		return
 	}

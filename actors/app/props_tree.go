@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -17,6 +18,7 @@ import (
 type tree struct {
 	system *actor.ActorSystem
 	gate   *sched.Gate
+	born   time.Time
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
 	stopping  atomic.Bool // the top actor has been told to stop
@@ -25,18 +27,18 @@ type tree struct {
 	isQuiet   atomic.Bool // no actor has finished a message since isAtRest began
 	// stirred is signalled when isQuiet becomes false.
 	stirred chan struct{}
-	// isLastRound is true during a round of a backlog, until a handler sends something to an actor of the tree.
-	isLastRound atomic.Bool
+	backlog atomic.Pointer[backlog] // nil unless a planned stop has found the tree busy
 
-	mu      sync.Mutex
-	actors  map[*actor.PID]*treeActor
-	fronts  map[*actor.PID]*treeActor // the actors that a check looks at, however large the tree is
-	routers []*treeRouter             // some may have ended
+	mu         sync.Mutex
+	actors     map[*actor.PID]*treeActor
+	fronts     map[*actor.PID]*treeActor // the actors that a check looks at, however large the tree is
+	topNumbers childNumbers              // the numbers of the workers of a pool at the top
+	routers    []*treeRouter             // some may have ended
 }
 
 func newTree(system *actor.ActorSystem) *tree {
 	return &tree{
-		system: system, gate: process.GateOf(system), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
+		system: system, gate: process.GateOf(system), born: time.Now(), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
 		actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{},
 	}
 }
@@ -46,6 +48,9 @@ func (t *tree) add(a *treeActor) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.actors[a.pid] = a
+	if numbers := a.siblingNumbers(); numbers != nil {
+		a.number = numbers.take()
+	}
 	if a.isFront() {
 		t.fronts[a.pid] = a
 	}
@@ -120,10 +125,16 @@ func (t *tree) closeIfEmpty() {
 func (t *tree) remove(a *treeActor) {
 	t.mu.Lock()
 	_, wasLiving := t.actors[a.pid]
+	if numbers := a.siblingNumbers(); numbers != nil && wasLiving {
+		numbers.release(a.number)
+	}
 	delete(t.actors, a.pid)
 	delete(t.fronts, a.pid)
 	t.closeIfEmpty()
 	t.mu.Unlock()
+	if b := t.backlog.Load(); b != nil {
+		b.actorEnded(a)
+	}
 	if !wasLiving || a.callee == nil {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
+	"github.com/gendac/gendac/actors/plumbing/drain"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
@@ -104,13 +105,16 @@ func (h *shell) lift(ctx actor.Context) (input, bool) {
 		h.cfg = msg
 	case broke:
 		msg.IsTree = msg.Unwell && h.role.isTree()
+		if msg.Unwell && !msg.IsTree && h.role.isDraining() { // a Receive that hangs would take the whole drain timeout
+			h.role.leave()
+		}
 		if !msg.Ended {
 			process.Outcomes(h.system).Crashed(h.cfg.Instance, msg.Reason)
 		}
 		return h.input(msg), true
 	case expired:
-		if extra := h.role.takeOvertime(msg); extra > 0 {
-			h.perform(ctx, arm{Gen: msg.Gen, What: msg.What, After: extra})
+		if extra := h.role.overtime(msg); extra > 0 {
+			h.disarm = process.After(ctx, extra, msg)
 			break
 		}
 		return h.input(msg), true
@@ -144,9 +148,6 @@ func (h *shell) step(s state, in input) (state, []effect) {
 	if edge, lacks := undeclared(s, in, next); lacks {
 		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelError, "a change that no table has: report it as a bug of gendac, with the journal", h.named(slog.String("what", edge.String()))...)
 		h.cfg.Undeclared(edge)
-	}
-	if size := unwantedHandover(s, in.Event); size > 0 {
-		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelWarn, "a handover is dropped: the instance stops without a successor", h.named(slog.Int("bytes", size))...)
 	}
 	return next, fx
 }
@@ -184,9 +185,10 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case enterRole:
 		h.role.leave()
 		entry, leave := app.Enter(h.entry(ctx, fx))
-		h.role = heldRole{departure: departure.Of(entry), epoch: fx.Start.Epoch, end: leave}
-		h.role.departure.IsPatient = h.cfg.Limits.Patient
-		h.role.departure.IsStarting.Store(true)
+		leaving := departure.Of(entry)
+		leaving.IsPatient = h.cfg.Limits.Patient
+		leaving.DrainTimeout, leaving.CallGrace = drain.Times(h.cfg.Limits.DrainTimeout, h.cfg.Limits.CallGrace)
+		h.role = heldRole{departure: leaving, context: entry, end: leave}
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
 			h.role.shut = doors.Open(h.system, h.cfg.Instance, fx.Start.Epoch, entry, h.inst)
@@ -201,7 +203,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case revoke:
 		h.role.leave()
 	case leaveRole:
-		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drained: h.role.depart(fx.Manner, &h.cfg.Limits)})
+		ctx.Send(h.inst, &leave{gen: fx.Gen, by: fx.By, drain: h.role.depart(fx.Manner)})
 	case maintain:
 		ctx.Send(h.inst, &fx)
 	case follow:
@@ -209,22 +211,20 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 	case killInstance:
 		h.role.leave()
 		ctx.Stop(h.inst)
+		endCalls(h.role.context)
 		if killed := h.latest.Swap(nil); fx.Abandon && !h.cfg.Limits.RetryStop {
-			found := hangs.Hang{Instance: h.cfg.Instance, Epoch: h.role.epoch, HasRun: h.told != Starting}
+			found := hangs.Hang{Instance: h.cfg.Instance, Epoch: h.role.context.Epoch(), HasRun: h.told != Starting}
 			time.AfterFunc(hangGrace, func() { h.noteHang(killed, found) })
 		}
 		h.inst, h.role = nil, heldRole{} // what the Context held is free
 	case arm:
-		h.role.armed = expired{Gen: fx.Gen, What: fx.What}
+		h.role.armed, h.role.armedAt = fx, time.Now()
 		h.disarm()
 		h.disarm = process.After(ctx, fx.After, expired{Gen: fx.Gen, What: fx.What})
 	case disarm:
 		h.disarm()
 		h.disarm = func() {} // what it held is free
 	case tellReport:
-		if fx.Report.Phase == Running && h.role.departure != nil {
-			h.role.departure.IsStarting.Store(false)
-		}
 		h.tell(fx.Report)
 		h.waits, h.ticket = fx.Report.Waits, fx.Report.Ticket
 		h.takeTurnUnasked(ctx)

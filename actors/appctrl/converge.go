@@ -77,7 +77,9 @@ func (t *turn) toAbsent() bool {
 			t.Handover = nil
 			return t.depart(Stopping, "")
 		}
+		left := t.Handover
 		t.discard(false)
+		t.Handover = left // the move may have ended without a successor
 		return true
 	case Failed, Completed:
 		t.Phase, t.Role = Idle, app.Standby
@@ -167,7 +169,7 @@ func (t *turn) enter() bool {
 	if start.Role == app.Active {
 		t.Term, t.Acted, t.Resumes = t.Goal.Term, start.Epoch, false
 	}
-	t.Crashed = false
+	t.Crashed, t.Lost = false, false
 	t.do(enterRole{Gen: t.Gen, Start: start, Term: t.Term, Config: t.Config},
 		arm{Gen: t.Gen, What: startDeadline, After: t.Limits.StartTimeout})
 	t.tell()
@@ -198,6 +200,7 @@ func (t *turn) leave(next Phase) {
 	t.Gen++
 	by := t.exit(next)
 	t.Manner = mannerOf(&t.state, by, t.planned, t.unwell)
+	t.WasPlanned, t.Lost = t.Manner == draining, false
 	t.Phase, t.Calling = next, false
 	if t.mayLeave(by) {
 		t.callExit(by)
@@ -227,6 +230,9 @@ func (t *turn) settle() bool {
 	if t.Phase == Running && t.Ran.Epoch == t.Epoch {
 		t.Ran.Epoch = t.Goal.Epoch
 	}
+	if t.Phase == Idle && t.Goal.Epoch != t.Acted { // another activation has had its chance to take the handover
+		t.Handover = nil
+	}
 	t.Epoch = t.Goal.Epoch
 	t.tell()
 	return false
@@ -239,7 +245,7 @@ func (t *turn) tell() {
 	if t.Phase == Running {
 		r.Follows, r.Maintenance = t.follows().Done, t.follows().MaintainDone
 	}
-	r.Crashed = t.defersRestart()
+	r.Crashed, r.Lost = t.defersRestart(), t.Lost && t.Err != ""
 	if t.Unstopped != nil {
 		r.StopFailed, r.Err = true, strings.TrimPrefix(t.Err+"; "+t.Unstopped.Err, "; ")
 	}

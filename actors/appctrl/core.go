@@ -15,10 +15,15 @@ const LeaseLost = "lease lost"
 type Limits struct {
 	StartTimeout time.Duration // bounds App.Start; default 10 s
 	StopTimeout  time.Duration // bounds App.Stop; default 5 s
-	MaxRestarts  int           // restarts in place: of starts that fail in a row, and of crashes within Within; zero means none
-	Within       time.Duration // of running; time in which App.Start or App.Stop runs does not count; default 10 s
-	Restart      Restart       // after which end of the active instance it is started again
-	Phases       []string      // of its start: it reports each step, and waits for Proceed; not to be changed
+	// DrainTimeout bounds the time for which a planned stop keeps the role for accepted work. It comes before StopTimeout. The default is 30 s,
+	// or CallGrace if that is longer.
+	DrainTimeout time.Duration `json:",omitempty"`
+	// CallGrace is the part of that time for which open calls are waited for; default 6 s.
+	CallGrace   time.Duration `json:",omitempty"`
+	MaxRestarts int           // restarts in place: of starts that fail in a row, and of crashes within Within; zero means none
+	Within      time.Duration // of running; time in which App.Start or App.Stop runs does not count; default 10 s
+	Restart     Restart       // after which end of the active instance it is started again
+	Phases      []string      // of its start: it reports each step, and waits for Proceed; not to be changed
 	// RetryStop makes a successful App.Stop the only end of an active role. Stop is then also called after a Start that failed, and again after
 	// an error, until it succeeds or a Release comes.
 	RetryStop bool
@@ -64,9 +69,10 @@ type state struct {
 	Done    bool  // the entry under way will be broken because it has done its work
 	Calling bool  // one of the callbacks of a running instance is under way: ConfigChanged, Phase, Follow or Maintain
 
-	Demotes  bool   // the current value quiesces by Demote: it is still Entered when it has quiesced
-	Detaches bool   // the Shutdown is a Detach
-	Manner   manner `json:",omitempty"` // of the latest stop
+	Demotes    bool   // the current value quiesces by Demote: it is still Entered when it has quiesced
+	Detaches   bool   // the Shutdown is a Detach
+	WasPlanned bool   `json:",omitempty"` // the latest stop has begun with a drain
+	Manner     manner `json:",omitempty"` // of the latest stop
 
 	Deferred DeferRestarts `json:",omitzero"`
 	Crashed  bool          `json:",omitempty"` // it has crashed, or failed to start, in the role of its goal
@@ -102,6 +108,7 @@ type state struct {
 	Crashes  []time.Duration // of Uptime, those within the window; never written in place
 	Handover []byte
 	Err      string
+	Lost     bool `json:",omitempty"` // Err says that a planned stop has lost messages or the handover
 	Told     told // of the last report
 
 	Unstopped *failedStop // nil: no stop has failed
@@ -265,37 +272,40 @@ func (t *turn) stopped(ev stopped) {
 		return
 	}
 	t.Entered, t.Unstopped = t.demoting(), nil
+	isHealthy := t.Role == app.Active && t.Err == ""
 	if ev.Err != "" {
-		t.fail("stop: " + ev.Err)
+		t.failStop("stop: " + ev.Err)
+	}
+	if ev.Dropped > 0 { // a planner fails a move whose error names the handover
+		t.failStop(fmt.Sprintf("%d messages that waited for its actors are dropped, and missing from the handover", ev.Dropped))
+	}
+	if ev.Incomplete != "" && t.Role == app.Active {
+		t.failStop(ev.Incomplete)
 	}
 	if t.Phase == Stopping || ev.Err != "" {
 		t.discard(false)
+		if isHealthy && ev.Err == "" && t.Phase == Idle { // the leader keeps the handover for a later start
+			t.handOver(ev.Handover)
+		}
 		return
 	}
 	t.Phase = Quiesced
-	if ev.Dropped > 0 { // the planner fails a move whose error names the handover
-		t.fail(fmt.Sprintf("%d messages that waited for its actors are dropped, and missing from the handover", ev.Dropped))
-	}
 	if t.Role == app.Active {
 		t.handOver(ev.Handover)
 	}
 	t.tell()
 }
 
-// unwantedHandover returns the size of the handover in an event, if a healthy active has been stopped for no successor. A crash and the end
-// of a lease are reported as such.
-func unwantedHandover(s state, ev event) int {
-	isLastStop := s.Phase == Stopping && s.Role == app.Active && s.Err == ""
-	if ev, is := ev.(stopped); is && ev.Gen == s.Gen && isLastStop {
-		return len(ev.Handover)
-	}
-	return 0
+// failStop adds to the error that is reported what has gone wrong in a stop. A planned one has then lost something.
+func (t *turn) failStop(why string) {
+	t.Lost = t.Lost || t.WasPlanned
+	t.fail(why)
 }
 
 // handOver keeps what an active instance left, if it is within bounds. The instance has stopped in either case.
 func (t *turn) handOver(left []byte) {
 	if len(left) > app.MaxHandover {
-		t.fail(fmt.Sprintf("the handover of %d bytes is dropped: the limit is %d bytes", len(left), app.MaxHandover))
+		t.failStop(fmt.Sprintf("the handover of %d bytes is dropped: the limit is %d bytes", len(left), app.MaxHandover))
 		return
 	}
 	t.Handover = left
@@ -356,7 +366,7 @@ func (t *turn) expired(ev expired) {
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping) && t.mustStop():
 		t.hold(fmt.Sprintf("stop did not return within %v", t.Limits.StopTimeout), true)
 	case ev.What == stopDeadline && (t.Phase == Quiescing || t.Phase == Stopping):
-		t.fail(fmt.Sprintf("stop did not return within %v: abandoned", t.Manner.timeout(t.Limits)))
+		t.failStop(fmt.Sprintf("stop did not return within %v: abandoned", t.Manner.timeout(t.Limits)))
 		t.abandon()
 	}
 }

@@ -37,9 +37,3 @@ func (m manner) timeout(l *Limits) time.Duration {
 	}
 	return l.StopTimeout
 }
-
-// drainTime is the part of a stop for the work under way.
-func drainTime(l *Limits) time.Duration { return min(time.Second, l.StopTimeout/6) }
-
-// backlogTime bounds a drain that a backlog prolongs. Routers keep their messages for much longer.
-func backlogTime(l *Limits) time.Duration { return min(30*time.Second, l.StopTimeout/2) }

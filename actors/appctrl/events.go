@@ -85,6 +85,8 @@ type (
 		Handover []byte
 		Err      string
 		Dropped  int `json:",omitempty"` // the messages of a backlog that the drain has given up
+		// Incomplete says why the handover lacks a part; empty if it is whole.
+		Incomplete string `json:",omitempty"`
 	}
 	// broke says that the instance running as entry Gen declared itself broken, or panicked in Receive; Ended, that it declared to
 	// have done its work.

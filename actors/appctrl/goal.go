@@ -135,7 +135,7 @@ type Report struct {
 	Phase    Phase
 	Role     app.Role   // entered, being entered or being left; standby while Idle
 	Epoch    uint64     // of the role entry while there is one, else of the latest goal
-	Handover []byte     // what an active instance handed over; only while Quiesced, at most app.MaxHandover bytes
+	Handover []byte     // what an active instance handed over; while Quiesced, or Idle under its epoch; at most app.MaxHandover bytes
 	Gen      uint64     // while Starting between two steps: which attempt it is, for Proceed
 	Step     int        // and how many of its steps are done: App.Start, then each phase
 	Config   app.Config // that it runs by, or has run by last
@@ -143,6 +143,7 @@ type Report struct {
 	Err      string     // why it is Failed, Idle against its goal, Quiesced without its handover, or being restarted
 
 	StopFailed  bool   // it stays Quiescing or Stopping because of Err: see Limits.RetryStop
+	Lost        bool   // Err says that a planned stop has lost messages or the handover
 	Crashed     bool   // it is Idle in place of a restart: see DeferRestarts
 	Follows     uint64 // the epoch of the latest active that it has followed since it came to stand by
 	Maintenance uint64 // the number of the latest Maintain that it has carried out in this role

@@ -1,6 +1,7 @@
 package appctrl
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -39,8 +40,8 @@ type (
 	leave struct {
 		gen uint64
 		by  exit
-		// drained ends the role, if that is still held for the work under way. Otherwise it is nil.
-		drained func() (dropped int)
+		// drain waits for the accepted work, and ends the role. It is nil if the role has ended at once.
+		drain func(role context.Context)
 	}
 )
 
@@ -110,12 +111,17 @@ func (i *instance) Receive(c actor.Context) {
 		c.Send(i.control, exited{Gen: i.born, Reason: "its actor ended"})
 	case *actor.Started, *actor.Restarting, *actor.Terminated:
 	case *doors.Message:
-		if _, isRelay := i.app.(Relay); !isRelay { // the actors behind a relay give way themselves
+		_, isRelay := i.app.(Relay)
+		if !isRelay { // the actors behind a relay give way themselves
 			gate := process.GateOf(c.ActorSystem())
 			gate.Wait()
 			defer gate.Begin().End()
 		}
-		if sent, ok := msg.Take(); ok {
+		take := msg.Take
+		if isRelay && departure.Of(i.ctx).Tree() != nil {
+			take = msg.PassOn
+		}
+		if sent, ok := take(); ok {
 			i.deliver(c, sent, msg)
 		}
 		msg.Done()
@@ -141,7 +147,7 @@ func (i *instance) enter(c actor.Context, msg *enter) {
 		return i.app.Start(msg.ctx, msg.start)
 	})
 	if err != nil {
-		departure.Of(msg.ctx).FailStart()
+		departure.Of(msg.ctx).Close()
 		c.Send(i.control, startFailed{Gen: msg.gen, Err: reasonOf(err), Ended: errors.Is(err, app.ErrEnded), Final: errors.Is(err, app.ErrCannotStart)})
 		return
 	}
@@ -175,14 +181,13 @@ func (i *instance) adopt(c actor.Context, msg *adopt) {
 
 func (i *instance) leave(c actor.Context, msg *leave) {
 	leaving := departure.Of(i.ctx)
+	if msg.drain != nil {
+		msg.drain(i.ctx)
+	}
 	if leaving.IsPatient || leaving.Tree() != nil {
 		defer i.timed("to stop").stop()
 	}
 	done := stopped{Gen: msg.gen}
-	if msg.drained != nil {
-		leaving.Drain(i.ctx)
-		done.Dropped = msg.drained()
-	}
 	var err error
 	switch {
 	case msg.by == byDemote:
@@ -190,8 +195,15 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 	case msg.by != byDetach || !i.detach():
 		done.Handover, err = i.stop()
 	}
-	if tree := leaving.Tree(); tree != nil {
-		done.Dropped = max(done.Dropped, tree.Lost())
+	endCalls(i.ctx)
+	if msg.drain != nil {
+		done.Dropped = int(leaving.Dropped.Load())
+		if tree := leaving.Tree(); tree != nil {
+			done.Dropped += tree.Lost()
+		}
+	}
+	if why := leaving.LostHandover.Load(); why != nil {
+		done.Incomplete = *why
 	}
 	if err != nil {
 		done.Err = reasonOf(err)
@@ -243,6 +255,7 @@ func (i *instance) deliver(c actor.Context, msg any, through *doors.Message) {
 		return nil
 	})
 	if err != nil {
+		departure.Of(i.ctx).Close() // what waits behind the message is for the next instance
 		c.Send(i.control, broke{Gen: i.gen, Reason: reasonOf(err)})
 		if call, is := msg.(*process.Request); is {
 			process.Respond(call.From, nil, &process.ExitError{Who: c.Self(), Reason: err, Taken: true})

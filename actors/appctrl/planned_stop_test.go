@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/drain"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -201,7 +202,7 @@ func (s *stage) callAside(req any) <-chan error {
 	return result
 }
 
-func TestTheCallUnderWayKeepsItsRoleForASecond(t *testing.T) {
+func TestTheCallUnderWayKeepsItsRole(t *testing.T) {
 	write := func(role *app.Context, takes time.Duration) any {
 		select {
 		case <-role.Done():
@@ -227,12 +228,12 @@ func TestTheCallUnderWayKeepsItsRoleForASecond(t *testing.T) {
 	for name, newApp := range map[string]func() app.App{
 		"top": app.Props("", writer), "callee": app.Props("", supervised(app.TakesCalls(writer))), "child": app.Props("", forwarder), "plain": plain.instance,
 	} {
-		for takes, want := range map[time.Duration]error{0: nil, 900 * time.Millisecond: nil, time.Minute: context.Canceled} {
+		for takes, want := range map[time.Duration]error{0: nil, 900 * time.Millisecond: nil, 11 * time.Second: nil, time.Minute: context.Canceled} {
 			byDefault(t, newApp, func(t *testing.T, s *stage) {
 				underWay, queued := s.callAside(takes), s.callAside(takes)
 				s.tell(quiesce)
 				late := s.callAside(takes)
-				time.Sleep(min(takes, time.Second) * 101 / 100)
+				time.Sleep(min(takes, drain.DefaultTimeout) * 101 / 100)
 				s.hasReported(t, "quiesced")
 				if err, refusal := <-underWay, <-late; !errors.Is(err, want) || !errors.Is(refusal, active.ErrNobody) {
 					t.Errorf("%s, %v: the call under way: %v; a later one: %v", name, takes, err, refusal)

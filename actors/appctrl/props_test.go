@@ -107,7 +107,7 @@ func TestAnyActorIsAnApplication(t *testing.T) {
 // TestMailAfterTheRoleReachesNobody, whether the role was left or the lease has ended, and is counted as dead letters.
 func TestMailAfterTheRoleReachesNobody(t *testing.T) {
 	for name, end := range map[string]func(*stage){
-		"left":            func(s *stage) { s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2}) },
+		"left":            func(s *stage) { s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2}, appctrl.Lapsed{Term: s.term}) },
 		"the lease ended": func(*stage) { time.Sleep(time.Hour) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -231,7 +231,7 @@ func TestAStopThatAnActorDelaysSaysSo(t *testing.T) {
 		s.reports = nil
 		s.mu.Unlock()
 		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
-		time.Sleep(30 * time.Second)
+		time.Sleep(45 * time.Second)
 		s.tell(s.active(3))
 		s.mu.Lock()
 		reports := strings.Join(s.reports, "\n")

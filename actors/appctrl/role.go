@@ -2,19 +2,24 @@ package appctrl
 
 import (
 	"context"
-	"sync"
+	"errors"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A heldRole is the controller's side of the latest app.Context. The zero value is no role.
 type heldRole struct {
 	departure *departure.Departure
-	epoch     uint64
-	end       func()  // ends the Context; any goroutine may call it, also again
-	shut      func()  // shuts the door; nil if there is none, or it is shut
-	armed     expired // the controller's latest timer
+	context   *app.Context
+	end       func() // ends the Context; any goroutine may call it, also again
+	shut      func() // shuts the door; nil if there is none, or it is shut
+
+	armed   arm       // the controller's latest timer
+	armedAt time.Time // when that timer was set
 }
 
 // leave ends the role at once. It may be called again.
@@ -32,43 +37,52 @@ func (r *heldRole) shutDoor() {
 	}
 }
 
-// depart begins a stop. If the role drains, it ends after drainTime and the work on a backlog, or at the call of drained, which returns how
-// many messages of the backlog are dropped. Otherwise it ends at once, and drained is nil.
-func (r *heldRole) depart(m manner, limits *Limits) (drained func() (dropped int)) {
-	r.departure.IsOrderly.Store(m == inGoodOrder || m == draining)
+// depart begins a stop. If the role drains, depart returns the function that waits for the accepted work in the instance's turn, and then
+// ends the role. The drain timeout ends it also if the instance never comes to that. Otherwise the role ends at once, and drain is nil.
+func (r *heldRole) depart(m manner) (drain func(role context.Context)) {
+	leaving, end := r.departure, r.end
+	leaving.IsOrderly.Store(m == inGoodOrder || m == draining)
 	if m != draining {
 		r.leave()
 		return nil
 	}
-	r.departure.Close()
+	leaving.BeginDrain()
 	r.shutDoor()
-	endRole, leaving, grace := r.end, r.departure, drainTime(limits)
-	end := sync.OnceFunc(func() {
-		leaving.EndDrain()
-		endRole()
-	})
-	ctx, cancel := context.WithTimeout(context.Background(), backlogTime(limits))
-	dropped := make(chan int, 1)
-	timeout := time.AfterFunc(grace, func() {
-		dropped <- leaving.WorkOff(ctx, grace)
-		end()
-	})
-	return func() int {
-		cancel()
+	callsEnd, timeout := time.Now().Add(leaving.CallGrace), time.AfterFunc(leaving.DrainTimeout, end)
+	return func(role context.Context) {
 		defer end()
-		if timeout.Stop() {
-			return 0
+		defer timeout.Stop()
+		calls, cancel := context.WithDeadline(role, callsEnd)
+		defer cancel()
+		leaving.AwaitCalls(calls)
+		if tree := leaving.Tree(); tree != nil {
+			tree.Drain(role)
 		}
-		return <-dropped
 	}
+}
+
+var errEndedFirst = errors.New("the instance has ended before it answered")
+
+// endCalls ends the calls that an instance has left open, whose callers would otherwise wait for their deadlines.
+func endCalls(role *app.Context) {
+	door := role.System().NewLocalPID(doors.ID(role.Instance(), role.Epoch()))
+	departure.Of(role).EndCalls(&process.ExitError{Who: door, Reason: errEndedFirst, Taken: true})
 }
 
 func (r *heldRole) isTree() bool { return r.departure != nil && r.departure.Tree() != nil }
 
-// takeOvertime returns by how much the timer of a stop is put off. It does so once.
-func (r *heldRole) takeOvertime(timer expired) time.Duration {
-	if r.departure == nil || timer != r.armed || timer.What != stopDeadline {
+func (r *heldRole) isDraining() bool {
+	return r.departure != nil && r.departure.Phase() == departure.Draining
+}
+
+// overtime returns by how much the timer of a stop is put off. The drain and the wait for the functions of Go come on top of its time.
+func (r *heldRole) overtime(timer expired) time.Duration {
+	if r.departure == nil || timer != (expired{Gen: r.armed.Gen, What: r.armed.What}) || timer.What != stopDeadline {
 		return 0
 	}
-	return time.Duration(r.departure.Overtime.Swap(0) + r.departure.DrainTime.Swap(0))
+	began := r.armedAt
+	if drained := r.departure.DrainEnded(); drained.After(began) {
+		began = drained
+	}
+	return time.Until(began.Add(r.armed.After + time.Duration(r.departure.Overtime.Load())))
 }

@@ -1,6 +1,7 @@
 package appctrl_test
 
 import (
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/drain"
 )
 
 // A workStep takes a time for each message, and then passes copies of it to the next step.
@@ -43,7 +45,9 @@ func pipeline(done *atomic.Int64, steps ...workStep) *actor.Props {
 				done.Add(1)
 			}
 		case *actor.Stopping:
-			app.HandOver(ctx, []byte("7"))
+			if len(steps) == 1 {
+				app.HandOver(ctx, []byte("7"))
+			}
 		}
 	})
 }
@@ -81,53 +85,32 @@ func TestAPlannedStopWorksOffTheBacklogOfItsTree(t *testing.T) {
 		"a last fan-out":       {[]workStep{{0, 1}, {2000 * ms, 1}, {500 * ms, 10}, {100 * ms, 0}}, 2, 20, 5500 * ms, ""},
 		"one through a chain":  {[]workStep{{0, 1}, {200 * ms, 1}, {200 * ms, 1}, {200 * ms, 0}}, 1, 1, 600 * ms, ""},
 		"too much at the top":  {[]workStep{{700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
-		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 30000 * ms, "1 messages"},
+		"the top is stuck":     {[]workStep{{time.Hour, 0}}, 3, 0, 12000 * ms, "2 messages"},
 		"sends to the top":     {[]workStep{{50 * ms, 0}}, 100, 100, 5000 * ms, ""},
 		"too much":             {[]workStep{{0, 1}, {700 * ms, 0}}, 100, 42, 30000 * ms, "57 messages"},
 		"a worker is stuck":    {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 30000 * ms, "2 messages"},
 		"nothing waits behind": {[]workStep{{0, 1}, {time.Hour, 0}}, 1, 0, 30000 * ms, "1 messages"},
 		"ten steps":            {append(slices.Repeat([]workStep{{700 * ms, 1}}, 9), workStep{700 * ms, 0}), 3, 3, 8400 * ms, ""},
 	} {
-		t.Run(name, func(t *testing.T) {
-			var done atomic.Int64
-			byDefault(t, finishing(pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
-				for range c.sent {
-					s.do(2, nil)
-				}
-				got := s.quiescesIn(t, c.within)
-				tellsLoss := strings.Contains(got, c.loss) && strings.Contains(got, "dropped") == (c.loss != "")
-				if done.Load() != c.done || !tellsLoss || !strings.Contains(got, "handover=1") {
-					t.Errorf("%d of %d are done:\n%s", done.Load(), c.done, got)
-				}
+		for _, finishes := range []bool{false, true} {
+			loss := c.loss
+			if name == "nothing waits behind" && !finishes { // the handler may be a long poll
+				loss = ""
+			}
+			t.Run(fmt.Sprint(name, "/", finishes), func(t *testing.T) {
+				var done atomic.Int64
+				byDefault(t, app.Actor{Name: "tree", Props: pipeline(&done, c.steps...), FinishBacklog: finishes}.New, func(t *testing.T, s *stage) {
+					for range c.sent {
+						s.do(2, nil)
+					}
+					got := s.quiescesIn(t, c.within)
+					tellsLoss := strings.Contains(got, loss) && strings.Contains(got, "dropped") == (loss != "")
+					if done.Load() != c.done || !tellsLoss || !strings.Contains(got, "handover=1") {
+						t.Errorf("%d of %d are done:\n%s", done.Load(), c.done, got)
+					}
+				})
 			})
-		})
-	}
-}
-
-func TestByDefaultAPlannedStopWaitsOnlyForAShortBacklog(t *testing.T) {
-	const ms = time.Millisecond
-	for name, c := range map[string]struct {
-		steps      []workStep
-		sent, done int64
-		within     time.Duration
-	}{
-		"short":              {[]workStep{{0, 1}, {25 * ms, 0}}, 100, 100, 2500 * ms},
-		"long":               {[]workStep{{0, 1}, {300 * ms, 0}}, 100, 3, 1000 * ms},
-		"long at the top":    {[]workStep{{300 * ms, 0}}, 100, 3, 1000 * ms},
-		"behind a long poll": {[]workStep{{0, 1}, {time.Hour, 0}}, 3, 0, 1000 * ms},
-		"long further down":  {[]workStep{{0, 1}, {20 * ms, 1}, {700 * ms, 0}}, 100, 4, 3000 * ms},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var done atomic.Int64
-			byDefault(t, app.Props("tree", pipeline(&done, c.steps...)), func(t *testing.T, s *stage) {
-				for range c.sent {
-					s.do(2, nil)
-				}
-				if got := s.quiescesIn(t, c.within); done.Load() != c.done || strings.Contains(got, "dropped") {
-					t.Errorf("%d of %d are done:\n%s", done.Load(), c.done, got)
-				}
-			})
-		})
+		}
 	}
 }
 
@@ -160,7 +143,11 @@ func TestAChildThatPollsHasNoBacklog(t *testing.T) {
 			}
 		})
 		byDefault(t, app.Props("tree", plainParent(poller)), func(t *testing.T, s *stage) {
-			if got := s.quiescesIn(t, time.Second); strings.Contains(got, "dropped") {
+			within := time.Second
+			if polls > 1 { // only the poll under way shows that the others are no jobs
+				within = 1200 * time.Millisecond
+			}
+			if got := s.quiescesIn(t, within); strings.Contains(got, "dropped") {
 				t.Error(got)
 			}
 		})
@@ -195,7 +182,7 @@ func TestTheDrainTakesNoTimeFromAShortStop(t *testing.T) {
 	for name, newApp := range map[string]func() app.App{"plain": plain.instance, "tree": app.Props("tree", tree)} {
 		byDefault(t, newApp, func(t *testing.T, s *stage) {
 			s.do(2, nil)
-			if got := s.quiescesIn(t, 5800*time.Millisecond); !strings.Contains(got, "handover=1") {
+			if got := s.quiescesIn(t, drain.DefaultTimeout+4900*time.Millisecond); !strings.Contains(got, "handover=1") {
 				t.Errorf("%s:\n%s", name, got)
 			}
 		}, func(c *appctrl.Config) { c.Limits.StopTimeout, c.Limits.Patient = 5*time.Second, false })
@@ -345,15 +332,15 @@ func TestNoBacklogIsDroppedInSilence(t *testing.T) {
 		jobs                            []deed
 		finishes, stays, isQuiet, fails bool
 	}{
-		"the role ends": {jobs: []deed{func(ctx actor.Context) { <-app.From(ctx).Done() }, func(actor.Context) {}}},
+		"the role ends": {jobs: []deed{func(ctx actor.Context) { <-app.From(ctx).Done() }, func(actor.Context) {}}, fails: true},
 		"a sibling has ended": {jobs: []deed{func(ctx actor.Context) {
 			sibling, _ := ctx.RequestFuture(ctx.Parent(), deed(func(top actor.Context) { top.Respond(top.Spawn(actor.PropsFromFunc(doer))) }), time.Second).Result()
 			sleep(ctx)
 			ctx.Send(sibling.(*actor.PID), sleep)
-		}}},
+		}}, isQuiet: true},
 		"the top stops":             {jobs: []deed{sleep, func(ctx actor.Context) { ctx.Stop(ctx.Parent()) }, sleep, sleep}, finishes: true},
 		"the top panics":            {jobs: []deed{sleep, crash, sleep, sleep}, finishes: true, fails: true},
-		"the top panics by default": {jobs: []deed{func(actor.Context) { time.Sleep(time.Second / 2) }, crash, sleep, sleep}},
+		"the top panics by default": {jobs: []deed{func(actor.Context) { time.Sleep(time.Second / 2) }, crash, sleep, sleep}, fails: true},
 		"a crash without a move":    {jobs: []deed{sleep, crash, sleep, sleep}, stays: true},
 		"all is done":               {jobs: []deed{sleep, sleep}, finishes: true, isQuiet: true},
 	} {
@@ -373,17 +360,17 @@ func TestNoBacklogIsDroppedInSilence(t *testing.T) {
 			if c.stays {
 				return
 			}
-			if got := s.quiescesIn(t, 5*time.Second); strings.Contains(got, "dropped") != c.fails {
+			if got := s.quiescesIn(t, 31*time.Second); strings.Contains(got, "dropped") != c.fails {
 				t.Errorf("%s:\n%s", name, got)
 			}
 		}, func(c *appctrl.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-		if strings.Contains(log.String(), "FinishBacklog") == c.isQuiet {
+		if strings.Contains(log.String(), "level=WARN") == c.isQuiet {
 			t.Errorf("%s: the log:\n%s", name, &log)
 		}
 	}
 }
 
-func TestWhatIsNoBacklogGetsNoTimeAndNoWarning(t *testing.T) {
+func TestWhatIsNoBacklogGetsNoWarning(t *testing.T) {
 	for name, deeds := range map[string][]deed{
 		"a last long message": {
 			func(actor.Context) { time.Sleep(time.Second / 2) },
@@ -406,9 +393,9 @@ func TestWhatIsNoBacklogGetsNoTimeAndNoWarning(t *testing.T) {
 			for _, d := range deeds {
 				s.do(2, d)
 			}
-			s.quiescesIn(t, time.Second)
+			s.quiescesIn(t, 12500*time.Millisecond)
 		}, func(c *appctrl.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-		if strings.Contains(log.String(), "FinishBacklog") {
+		if strings.Contains(log.String(), "dead letters") {
 			t.Errorf("%s: the log:\n%s", name, &log)
 		}
 	}

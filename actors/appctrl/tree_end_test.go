@@ -132,7 +132,7 @@ func TestFuturesThatCannotSucceedFailAtOnce(t *testing.T) {
 	})
 }
 
-func TestAnOrderlyStopWarnsOnlyOfALostHandover(t *testing.T) {
+func TestAnOrderlyStopWarnsOfNothing(t *testing.T) {
 	on(t, &play{}, func(t *testing.T, s *stage) {
 		var log strings.Builder
 		logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -151,7 +151,7 @@ func TestAnOrderlyStopWarnsOnlyOfALostHandover(t *testing.T) {
 		role.Wait()
 		_, err := a.Stop(role)
 		synctest.Wait()
-		if got := log.String(); err != nil || strings.Count(got, "\n") != 1 || !strings.Contains(got, "handover is replaced") {
+		if got := log.String(); err != nil || got != "" {
 			t.Errorf("%v\n%s", err, got)
 		}
 	})

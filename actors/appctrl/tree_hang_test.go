@@ -212,7 +212,7 @@ func TestAStopWaitsForAllButAHang(t *testing.T) {
 		want   string
 	}{
 		{stopsIn(7 * time.Second), 15 * time.Second, "quiesced active e2 handover=1"},
-		{supervised(many...), 25 * time.Second, "quiesced active e2 handover=1"},
+		{supervised(many...), 25 * time.Second, "quiesced active e2 handover="},
 		{plainParent(stopsIn(20 * time.Second)), 13 * time.Second, "actor tree/0 hangs, in "},
 		{stubborn, 18 * time.Second, "a function of Go hangs"},
 	} {

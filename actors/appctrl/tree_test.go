@@ -153,8 +153,9 @@ func TestMessagesDoNotWaitForEverForAChild(t *testing.T) {
 		s.tell(s.active(2))
 		s.system.Root.Stop(s.system.NewLocalPID("tree/0"))
 		synctest.Wait()
-		if err := s.system.Root.RequestFuture(s.target(2).Router(), job("epoch"), time.Minute).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-			t.Error(err)
+		time.Sleep(time.Second) // the tree fails 5 s after the child's end
+		if got, err := s.system.Root.RequestFuture(s.target(2).Router(), job("epoch"), 5*time.Second).Result(); got != uint64(2) {
+			t.Errorf("the restarted tree has not answered: %v", err)
 		}
 	})
 }
@@ -164,8 +165,8 @@ func TestTheChildThatTakesCallsGetsNoneAfterTheLease(t *testing.T) {
 		s.tell(s.active(2))
 		router := s.target(2).Router()
 		s.system.Root.Send(router, 2*time.Hour)
-		if err := s.system.Root.RequestFuture(router, job("epoch"), 3*time.Hour).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-			t.Error(err)
+		if err := s.system.Root.RequestFuture(router, job("epoch"), 2*time.Hour+time.Second).Wait(); err == nil {
+			t.Error("the child has answered")
 		}
 	})
 }

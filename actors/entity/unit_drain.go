@@ -1,10 +1,10 @@
 package entity
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"strconv"
-	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
 )
@@ -18,28 +18,16 @@ type drain unit
 
 var _ departure.Tree = (*drain)(nil)
 
-// callGrace is the time that a running callback or an open call has, unless casts wait behind it.
-const callGrace = 6 * time.Second
-
-// Drain returns when no key is left, or when ctx ends.
+// Drain implements departure.Tree. A running callback or an open call has the call grace, unless casts wait behind it.
 func (d *drain) Drain(ctx context.Context) {
 	u := (*unit)(d)
 	u.mu.Lock()
 	u.stopped = true
 	u.isDraining = true
-	u.limits = leaveLimits{grace: callGrace, patience: math.MaxInt64 / 2} // the controller ends the role in time
+	u.limits = leaveLimits{grace: cmp.Or(departure.Of(u.role).CallGrace, maxGrace), patience: math.MaxInt64 / 2} // the controller ends the role in time
 	u.lost.Store(0)
 	u.mu.Unlock()
 	u.vacate(ctx, func(string) bool { return true })
-}
-
-// Flush implements departure.Tree.
-func (d *drain) Flush(ctx context.Context) { d.Drain(ctx) }
-
-// WorkOff implements departure.Tree. Only the end of the actors shows what is dropped, so that is left to Lost.
-func (*drain) WorkOff(ctx context.Context, _ time.Duration) (dropped int) {
-	<-ctx.Done()
-	return 0
 }
 
 // Lost implements departure.Tree.

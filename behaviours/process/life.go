@@ -34,6 +34,8 @@ type life struct {
 	trap    bool // exits of linked ones are messages
 	drains  bool // the mailbox is ours and refuses what is left when the actor is gone
 
+	terminatePanicked bool // Machine.Terminate has panicked
+
 	escalates bool // WithEscalation has marked this first incarnation; the mailbox remembers it for later ones
 	// isOver lets the parent read reason and isReady. It is false in an actor that was abandoned, and still runs.
 	isOver atomic.Bool
@@ -100,6 +102,9 @@ func (l *life) showIn(place *atomic.Pointer[life]) {
 
 // IsStartAwaited reports whether StartWait or a supervisor still waits for the actor's start. Package supervisor looks for this method.
 func (l *life) IsStartAwaited() bool { return l.begun != nil && !l.isReady }
+
+// HasTerminatePanicked implements Terminator.
+func (l *life) HasTerminatePanicked() bool { return l.terminatePanicked }
 
 // announce tells that the actor has started, once.
 func (l *life) announce() {

@@ -241,6 +241,7 @@ func (l *life) logEnd() {
 func (i *interpreter[S, E, F]) terminate() {
 	defer func() {
 		if v := recover(); v != nil {
+			i.terminatePanicked = true
 			i.plane.system.Logger().Error("panic in Terminate",
 				slog.String("actor", i.self.GetId()), slog.Any("panic", v), slog.Any("reason", i.reason))
 		}

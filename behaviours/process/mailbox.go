@@ -150,7 +150,9 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 		return
 	}
 	if l := a.lifeOf(); l.phase >= ended {
-		refuse(l, msg)
+		if owner, is := m.ctx.(Reclaimer); !is || !owner.Reclaim(msg) {
+			refuse(l, msg)
+		}
 		if l.phase == buried {
 			m.forget(l)
 		}

@@ -14,8 +14,16 @@ type PrimedMailbox interface{ IsDefault() bool }
 // A CastFailer is a genserver. CastError returns the error with which it has answered the latest message, if that was a cast.
 type CastFailer interface{ CastError() error }
 
+// A Terminator is an actor of this package. HasTerminatePanicked is for its own turn, after its end.
+type Terminator interface{ HasTerminatePanicked() bool }
+
+// A Reclaimer is an invoker of a mailbox of this package. Reclaim gets each message that is left when the actor has ended. After true the
+// message has been taken care of, and is not refused.
+type Reclaimer interface{ Reclaim(msg any) bool }
+
 var (
 	_ StopDeferrer  = (*interpreter[any, any, any])(nil)
+	_ Terminator    = (*interpreter[any, any, any])(nil)
 	_ Unmade        = hostapi.Unmade{}
 	_ PrimedMailbox = (*hostapi.PrimedMailbox)(nil)
 )

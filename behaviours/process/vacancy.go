@@ -49,6 +49,9 @@ type heldDelivery struct{}
 // IgnoreDeadLetterLogging implements actor.IgnoreDeadLetterLogging.
 func (heldDelivery) IgnoreDeadLetterLogging() {}
 
+// HasPubSub reports whether Proto.Actor's PubSub runs in a system. Programs have no use for it.
+func HasPubSub(system *actor.ActorSystem) bool { return hostapi.HasPubSub(system) }
+
 // LeaveVacancy keeps the subscriptions of an actor for a successor. It is called at *actor.Stopping, and again at *actor.Stopped, from which
 // the times count. It does nothing in a system without PubSub. Programs have no use for it.
 func LeaveVacancy(system *actor.ActorSystem, id string) {

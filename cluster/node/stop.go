@@ -33,6 +33,8 @@ func (n *Node) Stopping() bool { return n.core.Stopping() }
 // enough of ctx to stop its instances afterwards. If the others have not caught up by then, Stop returns ErrHeld, which wraps a
 // *genleader.HeldError with the reason, and the member keeps running. The only member of a specification does not wait.
 //
+// The error also names each instance whose stop has lost accepted messages or its handover. The member has ended all the same.
+//
 // If instances do not stop before ctx ends, or exceed their timeouts (agent.ErrNotStopped), the member ends without a goodbye. The
 // others then treat it as dead, and take over its units no sooner than after a crash.
 func (n *Node) Stop(ctx context.Context, options ...StopOption) error {

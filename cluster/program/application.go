@@ -37,6 +37,7 @@ type code struct {
 // limits are what the specification says of an application. Zero means the default.
 type limits struct {
 	startTimeout, hangAfter time.Duration
+	drainTimeout, callGrace time.Duration
 	holds                   bool
 	isPlain                 bool // the application is a func() app.App
 	asOf07                  bool // the defaults are those of release 0.7
@@ -70,8 +71,8 @@ func (a Application) Warm() Application {
 	return a
 }
 
-// FinishBacklog returns the application with app.Actor.FinishBacklog: a planned move waits up to 30 s for the messages in its actors'
-// mailboxes, and so do its callers. It panics for a func() app.App, which has no actors.
+// FinishBacklog returns the application with app.Actor.FinishBacklog: a planned stop also waits for what its actors keep sending
+// themselves. It panics for a func() app.App, which has no actors.
 func (a Application) FinishBacklog() Application {
 	if a.limits.isPlain {
 		panic(fmt.Sprintf("program: %s: FinishBacklog needs an *actor.Props: finish the work in Stop, or set app.Actor.FinishBacklog", a.name))
@@ -80,12 +81,30 @@ func (a Application) FinishBacklog() Application {
 	return a
 }
 
+// DrainTimeout returns the application with the time for which a planned stop keeps its role, so that it can finish the work that it has
+// accepted; default 30 s. What is left then fails the command. New calls wait meanwhile. It panics unless d is positive.
+func (a Application) DrainTimeout(d time.Duration) Application {
+	a.limits.drainTimeout = a.positive("DrainTimeout", d)
+	return a
+}
+
+// CallGrace returns the application with the time for which a planned stop waits for the answers to open calls; default 6 s. New calls wait
+// meanwhile, so set it lower if calls are long polls. It panics unless d is positive.
+func (a Application) CallGrace(d time.Duration) Application {
+	a.limits.callGrace = a.positive("CallGrace", d)
+	return a
+}
+
+func (a Application) positive(method string, d time.Duration) time.Duration {
+	if d <= 0 {
+		panic(fmt.Sprintf("program: %s: %s(%v): want a positive duration", a.name, method, d))
+	}
+	return d
+}
+
 // StartTimeout returns the application with the time that its start may take; default 10 s. It panics unless d is positive.
 func (a Application) StartTimeout(d time.Duration) Application {
-	if d <= 0 {
-		panic(fmt.Sprintf("program: %s: StartTimeout(%v): want a positive duration", a.name, d))
-	}
-	a.limits.startTimeout = d
+	a.limits.startTimeout = a.positive("StartTimeout", d)
 	return a
 }
 
@@ -132,6 +151,12 @@ func (l limits) rules() string {
 	}
 	if l.startTimeout > 0 {
 		fields = append(fields, fmt.Sprintf("start_timeout: %v", l.startTimeout))
+	}
+	if l.drainTimeout > 0 {
+		fields = append(fields, fmt.Sprintf("drain_timeout: %v", l.drainTimeout))
+	}
+	if l.callGrace > 0 {
+		fields = append(fields, fmt.Sprintf("call_grace: %v", l.callGrace))
 	}
 	if l.hangAfter > 0 { // three checks in a row take two intervals and a timeout
 		fields = append(fields, fmt.Sprintf("check: {interval: %v, timeout: %v}", l.hangAfter*2/5, l.hangAfter/5))

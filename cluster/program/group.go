@@ -70,6 +70,14 @@ func (g Group) Warm() Group { return g.withFirst(g.layout.apps[0].Warm()) }
 // FinishBacklog applies Application.FinishBacklog to the group's first application.
 func (g Group) FinishBacklog() Group { return g.withFirst(g.layout.apps[0].FinishBacklog()) }
 
+// DrainTimeout applies Application.DrainTimeout to the group's first application.
+func (g Group) DrainTimeout(d time.Duration) Group {
+	return g.withFirst(g.layout.apps[0].DrainTimeout(d))
+}
+
+// CallGrace applies Application.CallGrace to the group's first application.
+func (g Group) CallGrace(d time.Duration) Group { return g.withFirst(g.layout.apps[0].CallGrace(d)) }
+
 // StartTimeout applies Application.StartTimeout to the group's first application.
 func (g Group) StartTimeout(d time.Duration) Group {
 	return g.withFirst(g.layout.apps[0].StartTimeout(d))

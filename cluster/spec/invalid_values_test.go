@@ -91,6 +91,10 @@ start_timeout: 9000h
     applications.printer.start_timeout: "9000h": may not be negative or longer than a year
 stop_timeout: -1s
     applications.printer.stop_timeout: "-1s": may not be negative or longer than a year
+drain_timeout: 1m
+    applications.printer.drain_timeout: "1m": is only for Go code: a process finishes its work within stop_timeout
+call_grace: -1s
+    applications.printer.call_grace: "-1s": may not be negative or longer than a year
 check: {interval: 1s}
     applications.printer.check: does not say how to ask the process: give command, connect or get
 check: {command: [""]}

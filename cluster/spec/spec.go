@@ -78,6 +78,8 @@ type Application struct {
 	Within       Duration          `yaml:"within,omitempty" json:"within,omitempty"`               // of running; 10s
 	StartTimeout Duration          `yaml:"start_timeout,omitempty" json:"start_timeout,omitempty"` // 10s
 	StopTimeout  Duration          `yaml:"stop_timeout,omitempty" json:"stop_timeout,omitempty"`   // 5s
+	DrainTimeout Duration          `yaml:"drain_timeout,omitempty" json:"drain_timeout,omitempty"` // for the work that Go code has accepted, before a planned stop; zero: 30s
+	CallGrace    Duration          `yaml:"call_grace,omitempty" json:"call_grace,omitempty"`       // the part of that time for open calls; zero: 6s
 	Check        *Check            `yaml:"check,omitempty" json:"check,omitempty"`                 // nil: a process is not checked, Go code by the defaults if it has a method Health
 	Restart      Restart           `yaml:"restart,omitempty" json:"restart,omitempty"`             // Permanent by default
 	OnFailure    OnFailure         `yaml:"on_failure,omitempty" json:"on_failure,omitempty"`       // MoveUnit by default

@@ -262,10 +262,13 @@ func checkApplication(field, name string, a Application) error {
 	for _, f := range []struct {
 		name  string
 		value Duration
-	}{{"within", a.Within}, {"start_timeout", a.StartTimeout}, {"stop_timeout", a.StopTimeout}} {
+	}{{"within", a.Within}, {"start_timeout", a.StartTimeout}, {"stop_timeout", a.StopTimeout}, {"drain_timeout", a.DrainTimeout}, {"call_grace", a.CallGrace}} {
 		if err := checkDuration(field+"."+f.name, f.value); err != nil {
 			return err
 		}
+	}
+	if err := a.checkDrain(field); err != nil {
+		return err
 	}
 	a, err := a.checkDriver(field)
 	if err != nil {

@@ -11,14 +11,10 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// LongestMove is how long messages wait for an instance that is stopping. It outlasts the default stop of a program's groups.
-const LongestMove = 70 * time.Second
+// LongestMove is how long messages wait for an instance that is stopping. It outlasts the default drain and stop of a program's groups.
+const LongestMove = 100 * time.Second
 
-// afterFailure is how long the closedDoor of a failed tree stands. It outlasts the 5 s for which the tree's stop waits for functions of Go.
-const afterFailure = 6 * time.Second
-
-// A closedDoor takes the place of a door in a planned stop, and after the failure of a start or a tree. It sends back what routers still
-// send. To everybody else it is a dead letter.
+// A closedDoor takes the place of a door whose role ends. It sends back what routers still send. To everybody else it is a dead letter.
 type closedDoor struct {
 	system   *actor.ActorSystem
 	instance string
@@ -58,12 +54,12 @@ func (b *sentBack) wouldOvertake(stamp departure.Stamp) bool {
 var standing = map[*closedDoor]*time.Timer{}
 
 // stand replaces the activation's door for a time.
-func (d *closedDoor) stand(lasts time.Duration) {
+func (d *closedDoor) stand() {
 	registering.Lock()
 	defer registering.Unlock()
 	id := ID(d.instance, d.epoch)
 	d.system.ProcessRegistry.LocalPIDs.GetBucket(id).Set(id, d)
-	standing[d] = time.AfterFunc(lasts, func() {
+	standing[d] = time.AfterFunc(LongestMove, func() {
 		registering.Lock()
 		defer registering.Unlock()
 		d.remove()
@@ -94,8 +90,15 @@ func RemoveClosed(system *actor.ActorSystem) {
 
 // returns sends a message back to its router, and reports whether it has one.
 func (d *closedDoor) returns(envelope any, stamp departure.Stamp) bool {
-	d.sentBack.note(stamp)
+	if stamp.Number != 0 {
+		d.sentBack.note(stamp)
+	}
 	return stamp.Return(d.system, d.instance, d.epoch, envelope)
+}
+
+// sendBack returns a message to its router. Without a router, a call is refused, and any other message is a dead letter.
+func (d *closedDoor) sendBack(envelope any, stamp departure.Stamp) {
+	d.SendRouted(d.system.NewLocalPID(ID(d.instance, d.epoch)), envelope, stamp.Address, stamp.Number)
 }
 
 // SendRouted implements process.Routed.

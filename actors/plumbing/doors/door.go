@@ -1,11 +1,10 @@
 // Package doors is not for users: it has the address of each activation, to which the targets and routers of package active send.
 //
-// A door has the epoch in its name, is open while the role is held, and refuses what comes later. After a planned stop or a failure, a
+// A door has the epoch in its name, is open while the role is held, and refuses what comes later. However the role ends, a
 // closed door takes its place for a time, and sends the messages of routers back.
 package doors
 
 import (
-	"container/list"
 	"context"
 	"errors"
 	"strconv"
@@ -47,7 +46,6 @@ type recipient struct {
 
 	departure *departure.Departure
 	closed    closedDoor
-	lobby     lobby
 }
 
 var (
@@ -95,24 +93,15 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	if d.replaced != nil {
 		target.closed.sentBack = d.replaced.sentBack
 	}
+	target.departure.SetWayBack(target.closed.sendBack)
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
-		if target.departure.IsStarting.Load() {
-			target.departure.FailStart() // so nothing enters the lobby any more
+		if target.departure.Phase() == departure.Open {
+			target.departure.Close()
 		}
 		closed := target.closed // a copy, which does not keep the instance in memory
-		switch {
-		case target.departure.IsClosed():
-			closed.stand(LongestMove)
-		case target.departure.Tree() != nil, target.departure.HasFailedToStart():
-			closed.stand(afterFailure)
-		default:
-			system.ProcessRegistry.Remove(system.NewLocalPID(id))
-		}
-		for _, m := range target.lobby.close() { // last, so that a router's knock finds no open door
-			m.turnAway()
-		}
+		closed.stand()
 	}
 }
 
@@ -158,43 +147,45 @@ func (d *Door) TallyFor(req any) *outcome.Tally {
 // A Message came through a door. Its receiver asks Take before it handles it.
 type Message struct {
 	target   *recipient
-	door     *actor.PID
 	envelope any
 	stamp    departure.Stamp
-	inLobby  *list.Element // nil unless it came during the start
-	isServed bool          // the door has a Handler, which sees to its open calls at a stop
+	isServed bool // the door has a Handler, which sees to its open calls at a stop
 }
 
 // IgnoreDeadLetterLogging keeps protoactor quiet: it is no fault that a role ends.
 func (*Message) IgnoreDeadLetterLogging() {}
 
-// Take returns what was sent, or false if the role has ended since or its start has failed. The message then goes back to its router
-// or is refused, so that a caller can ask the next activation. For a message that came during the start, that happens when the door is shut.
+// Take returns what was sent, or false if the door has closed since. The message has then gone back to its router or was refused, so that
+// a caller can ask the next activation. A message without a way back is still taken during a drain, and is a dead letter after it.
 func (m *Message) Take() (msg any, ok bool) {
+	leaving := m.target.departure
+	if !m.target.role.Active() {
+		leaving.Close() // the controller may not know yet that the lease has ended
+	}
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
-	isActive := m.target.role.Active() // read first: a planned stop closes before it ends the role
-	mayHandle := isActive && !m.target.departure.SendsBack()
-	if m.inLobby != nil && (!mayHandle || !m.target.lobby.take(m)) {
-		return nil, false // the message is turned away when the door is shut
+	call, _ := msg.(*process.Request)
+	switch {
+	case m.stamp.Ticket != 0 && m.isServed:
+		return msg, leaving.Claim(m.envelope, m.stamp, nil)
+	case m.stamp.Ticket != 0:
+		return msg, leaving.Claim(m.envelope, m.stamp, call)
+	case leaving.Phase() == departure.Closed:
+		leaving.Dropped.Add(1)
+		m.target.closed.sendBack(m.envelope, m.stamp)
+		return nil, false
 	}
-	if mayHandle {
-		if call, is := msg.(*process.Request); is && !m.isServed {
-			m.target.departure.Admit(call.From)
-		}
-		if m.target.departure.Tree() != nil { // the message has one more mailbox to pass
-			m.envelope = m.stamp.PutOn(m.envelope)
-		}
-		return msg, true
-	}
-	m.turnAway()
-	return nil, false
+	return msg, true
 }
 
-// turnAway returns the message to its router in a planned stop or after a failed start. Otherwise it refuses the message.
-func (m *Message) turnAway() {
-	if !m.target.departure.SendsBack() || !m.target.closed.returns(m.envelope, m.stamp) {
-		Refuse(m.door, actor.UnwrapEnvelopeMessage(m.envelope))
+// PassOn is Take for a tree, in which the message has one more mailbox to pass. The actor that gets it claims it by the stamp in its header.
+func (m *Message) PassOn() (msg any, ok bool) {
+	msg = actor.UnwrapEnvelopeMessage(m.envelope)
+	_, isBatch := msg.(actor.MessageBatch) // its parts are handled before it, so a successor would get them twice
+	if isBatch || m.stamp.Ticket == 0 || m.target.departure.Phase() != departure.Open {
+		return m.Take()
 	}
+	m.envelope = m.stamp.PutOn(m.envelope)
+	return msg, true
 }
 
 // Done says that the receiver has handled the message, or passed it on.
@@ -224,7 +215,7 @@ func (d *Door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		Refuse(me, msg)
 		return
 	}
-	if target.departure.SendsBack() { // the door may not be shut yet
+	if target.departure.Phase() != departure.Open { // the door may not be shut yet
 		target.closed.SendRouted(me, envelope, router, number)
 		return
 	}
@@ -243,14 +234,10 @@ func (d *Door) SendRouted(me *actor.PID, envelope any, router string, number uin
 		target.closed.returns(envelope, stamp)
 		return
 	}
-	toInstance := func() {
-		m := &Message{target: target, isServed: d.handler.Load() != nil, door: me, envelope: envelope, stamp: stamp}
-		if target.departure.IsStarting.Load() {
-			target.lobby.add(m)
-		}
-		target.proc.SendUserMessage(target.to, m)
+	toInstance := func(ticketed departure.Stamp) {
+		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, envelope: envelope, stamp: ticketed})
 	}
-	if !target.departure.TakeShortcut(envelope, stamp) && !target.departure.Relay(toInstance) {
+	if !target.departure.Accept(envelope, stamp, toInstance) {
 		target.closed.SendRouted(me, envelope, router, number)
 	}
 }

@@ -94,6 +94,7 @@ type Member struct {
 	released  atomic.Bool // the member has given up its votes, so its stop is not forced
 	agentDone chan struct{}
 	agentErr  error // why the agent ended, written before agentDone is closed
+	losses    stopLosses
 	ending    atomic.Bool
 	ended     chan struct{}
 	err       error // written before ended is closed
@@ -202,7 +203,7 @@ func (n *Member) Start() error {
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },
-		Shown: n.roles.Touch, Host: n.hostOf,
+		Shown: n.roles.Touch, Host: n.hostOf, Lost: n.losses.note,
 		Lingers: func() bool {
 			_, listed := n.Specification().Spec.Members[n.cfg.Name]
 			return !listed && n.roster.lingers(needsVote(n.group, n.Groups))

@@ -49,6 +49,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	}
 	var problems []error
 	if n.stopping.CompareAndSwap(false, true) {
+		n.losses.begin()
 		version := n.Specification().Number
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
@@ -78,6 +79,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			n.releaseClaim(ctx)
 			problems = append(problems, n.Groups.Leave(ctx), n.group.Leave(ctx))
 		}
+		problems = append(problems, n.losses.err())
 		go n.end(reason)
 	} else {
 		n.roster.toldToStop.Store(true)
@@ -261,9 +263,9 @@ func (n *Member) stopPatience() time.Duration {
 	stopWithin := func(name string) time.Duration {
 		a := s.Spec.Applications[name]
 		if !a.Guarded() && a.StopTimeout.Std() != appctrl.PatientStopTimeout {
-			return a.StopWithin() + min(a.StopWithin(), goOvertime)
+			return a.DrainWithin() + a.StopWithin() + min(a.StopWithin(), goOvertime)
 		}
-		return a.Advised(advice[a.OCF]).StopWithin()
+		return a.DrainWithin() + a.Advised(advice[a.OCF]).StopWithin()
 	}
 	for name := range s.Spec.Applications {
 		longest = max(longest, stopWithin(name))

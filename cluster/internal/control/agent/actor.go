@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
 	"github.com/gendac/gendac/actors/global"
+	"github.com/gendac/gendac/actors/plumbing/handover"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/lease"
 	"github.com/gendac/gendac/behaviours/plumbing/clustertime"
@@ -41,6 +42,8 @@ type Config struct {
 	Process   func(definition spec.Application) func() app.App // makes an application of a command; nil: Apps has those too
 	Started   func(self *actor.PID)                            // called first
 	Ended     func(reason error)                               // called last; must not block
+	// Lost is called, perhaps again, when the planned stop of an epoch has lost messages or a handover. It must not block; nil: nobody cares.
+	Lost func(instance model.Instance, epoch uint64, why string)
 	// Condemned is called when an application has failed for which the specification says on_failure: stop_member. It must not
 	// block, and should lead to a Stop; nil: nobody cares.
 	Condemned func(reason error)
@@ -306,16 +309,22 @@ func (h *shell) show(e show) {
 
 func (h *shell) spawn(ctx actor.Context, e spawn) {
 	rules := e.rules
-	who := new(e.instance) // for the functions below, which would keep all of e
+	who := new(e.instance)       // for the functions below, which would keep all of e
+	isGoCode := !rules.Guarded() // a process hands nothing over
 	cfg := appctrl.Config{
 		Instance: who.String(), Member: h.Self.Name, App: h.application(who.App, rules), Lease: h.Lease, Settings: e.config,
 		Limits: appctrl.Limits{
 			StartTimeout: rules.StartTimeout.Std(), StopTimeout: rules.StopWithin(), RetryStop: rules.HoldsFailedStop(),
 			MaxRestarts: rules.MaxRestarts(), Within: rules.Within.Std(), Restart: restartOf(rules.Restart), Phases: e.phases, Order: e.order,
+			DrainTimeout: rules.DrainTimeout.Std(), CallGrace: rules.CallGrace.Std(),
 			Patient: !rules.Guarded() && rules.StopTimeout.Std() == appctrl.PatientStopTimeout,
 		},
 		Check: h.checkOf(who.App, rules),
 		Report: func(r appctrl.Report) {
+			r.Lost = r.Lost && isGoCode
+			if r.Lost && h.Lost != nil {
+				h.Lost(*who, r.Epoch, r.Err)
+			}
 			h.system.Root.Send(h.self, reported{
 				report: reportOf(*who, r), config: r.Config, refuses: r.Outdated, at: clustertime.Of(h.system).Now(), attempt: r.Gen, steps: r.Step, follows: r.Follows,
 				waits: r.Waits, ticket: r.Ticket,
@@ -378,7 +387,11 @@ func (m missing) Start(*app.Context, app.Start) error {
 
 // reportOf is what the controller of an instance said, in the words of the cluster.
 func reportOf(instance model.Instance, r appctrl.Report) record.Report {
-	return record.Report{Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: r.Handover, Err: r.Err, StopFailed: r.StopFailed, Crashed: r.Crashed, Maintenance: r.Maintenance}
+	last, several := handover.Split(r.Handover)
+	return record.Report{
+		Instance: instance, Phase: phaseOf(r.Phase), Role: r.Role, Epoch: r.Epoch, Handover: last, Handovers: several,
+		Err: r.Err, StopFailed: r.StopFailed, Crashed: r.Crashed, Lost: r.Lost, Maintenance: r.Maintenance,
+	}
 }
 
 func restartOf(r spec.Restart) appctrl.Restart {

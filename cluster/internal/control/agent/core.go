@@ -251,7 +251,7 @@ func (a *agent) report(i *instance, r record.Report, at time.Time) {
 		i.unusedHandover = 0
 	}
 	var dropped int
-	if i.offered, dropped = i.offered.after(r, i.place.order.Epoch); dropped > 0 {
+	if i.offered, dropped = i.offered.after(r, i.place.order.Epoch); dropped > 0 && i.place.order.Kept == nil {
 		a.do(dropHandover{i.name, dropped})
 	}
 	r.HandoverUnused = r.Phase.Over() && i.unusedHandover != 0 && r.Epoch == i.unusedHandover

@@ -54,6 +54,9 @@ func (a *agent) finish() {
 		if i.alive {
 			left = append(left, i.name)
 		}
+		if isUnsent := !a.outbox.idle() && i.place.order.Epoch <= i.offered.epoch; isUnsent && i.offered.size > 0 {
+			a.do(dropHandover{i.name, i.offered.size})
+		}
 	}
 	a.do(quit{left})
 }

@@ -130,14 +130,14 @@ func (a *agent) goal(i *instance, o *record.Order) appctrl.Goal {
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: active.Epoch, Anew: o.Target == a.self && i.place.unit.Services != nil}
 	case i.place.holds:
 		return appctrl.Goal{
-			Want: appctrl.Active, Epoch: active.Epoch, Kind: active.Kind, From: active.From, Handover: active.Handover[i.name.App],
+			Want: appctrl.Active, Epoch: active.Epoch, Kind: active.Kind, From: active.From, Handover: active.HandoverOf(i.name.App),
 			Term: i.place.term,
 		}
 	case slices.Contains(o.Standby, a.self) && slices.Contains(i.place.unit.Standby, i.name.App):
 		return appctrl.Goal{Want: appctrl.Standby, Epoch: o.Epoch}
 	case wasActive && (active != nil || i.place.unit.Services != nil): // a service has yet to tell its final position
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch}
-	case wasActive && len(o.Previous.Handover[i.name.App]) > 0 && !i.quiet:
+	case wasActive && len(o.Previous.HandoverOf(i.name.App)) > 0 && !i.quiet:
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch} // another application could not start, so this one passes its state on
 	case wasActive && !i.quiet && siblingHasFailed(i, o):
 		return appctrl.Goal{Want: appctrl.Quiesce, Epoch: o.Epoch}

@@ -226,7 +226,8 @@ func reduced(r *record.Report, why error) *record.Report {
 	if len(r.Handover) > 0 {
 		smaller.Err = fmt.Sprintf("the handover of %d bytes is dropped: %v", len(r.Handover), why)
 	}
-	if smaller.Handover = nil; was != "" {
+	smaller.Handover, smaller.Handovers = nil, nil
+	if was != "" {
 		smaller.Err = was + "; " + smaller.Err
 	}
 	return &smaller

@@ -67,29 +67,30 @@ func (l *leader) requeue(now time.Time) {
 
 // fitting is the order with handovers that fit into one record together, and what was left out of it: the largest.
 func fitting(o record.Order) (record.Order, []model.Step) {
-	if o.Active == nil {
-		return o, nil
-	}
 	total := 0
-	for _, left := range o.Active.Handover {
+	for _, left := range o.NextHandover() {
 		total += len(left)
 	}
 	if total <= maxHandovers {
 		return o, nil
 	}
-	a := *o.Active
-	a.Handover = maps.Clone(a.Handover)
-	o.Active = &a
-	largest := slices.SortedFunc(maps.Keys(a.Handover), func(x, y string) int {
-		return cmp.Or(cmp.Compare(len(a.Handover[y]), len(a.Handover[x])), cmp.Compare(x, y))
+	handovers := maps.Clone(o.NextHandover())
+	if o.Active != nil {
+		o.Active = new(*o.Active)
+		o.Active.Handover = handovers
+	} else {
+		o.Kept = &record.Kept{Handover: handovers, Loss: o.Kept.Loss}
+	}
+	largest := slices.SortedFunc(maps.Keys(handovers), func(x, y string) int {
+		return cmp.Or(cmp.Compare(len(handovers[y]), len(handovers[x])), cmp.Compare(x, y))
 	})
 	var steps []model.Step
 	for _, name := range largest {
 		if total <= maxHandovers {
 			break
 		}
-		size := len(a.Handover[name])
-		delete(a.Handover, name)
+		size := len(handovers[name])
+		delete(handovers, name)
 		steps = append(steps, model.Step{
 			Unit: o.Unit, What: fmt.Sprintf("drop the handover of %s, %d bytes", name, size),
 			Why: fmt.Sprintf("all handovers together have %d bytes, and the limit is %d", total, maxHandovers),

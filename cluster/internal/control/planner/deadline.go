@@ -23,7 +23,7 @@ const (
 // Every order has a deadline, which follows from what the controllers of the instances promise.
 //
 //   - An order is answered once a callback that is under way has ended: start_timeout + stop_timeout, and the margin.
-//     That is also for reporting that an instance has stopped or quiesced.
+//     That is also for reporting that an instance has stopped or quiesced, which may also take drain_timeout.
 //   - A start has succeeded or failed after (restarts + 1) times (start_timeout + stop_timeout), and the margin. Each phase of a
 //     start may take start_timeout as well.
 //
@@ -180,10 +180,28 @@ func (t *turn) limit(stage Stage) time.Duration {
 		within = min(t.rules.Services.MaxLag, maxCatchUp)
 	case toBeRetried:
 		within = pacing.RetryPause
-	case ToRun, ToQuiesce, ToEnd, StoodBy, Strayed, ToMove:
+	case ToQuiesce, ToEnd:
+		within = t.stopWithin() + t.advisedDelay(t.unit)
+	case ToRun, StoodBy, Strayed, ToMove:
 		within = t.rules.answer + t.advisedDelay(t.unit)
 	}
 	return within
+}
+
+// stopWithin is how long the last active may take to say that it has stopped. Once it has begun to, its drain comes on top.
+func (t *turn) stopWithin() time.Duration {
+	a := t.last()
+	if a == nil {
+		return t.rules.answer
+	}
+	hasBegun := slices.ContainsFunc(t.runOf(a), func(name string) bool {
+		r, _ := t.report(a.Member, name, a.Epoch)
+		return r.Phase == record.Quiescing || r.Phase == record.Stopping
+	})
+	if !hasBegun {
+		return t.rules.answer
+	}
+	return t.rules.answer + t.rules.Together(func(name string) time.Duration { return t.spec.Applications[name].DrainWithin() })
 }
 
 // A fault is why the activation of a member in contact is taken back.

@@ -33,8 +33,9 @@ func handoverLoss(p progress, last *record.Activation, defined map[string]spec.A
 	return loss
 }
 
-// droppedHandovers returns a step for each handover that is lost when next replaces the last activation of the stored order.
-func droppedHandovers(stored progress, next *record.Activation) (steps []model.Step) {
+// droppedHandovers returns a step for each handover that is lost when next replaces the last activation of the stored order, or when
+// the unit stops with what it has kept.
+func droppedHandovers(stored progress, next *record.Activation, kept *record.Kept) (steps []model.Step) {
 	last := stored.last()
 	if last == nil || last == next {
 		return nil
@@ -42,6 +43,8 @@ func droppedHandovers(stored progress, next *record.Activation) (steps []model.S
 	var passedOn map[string][]byte
 	if next != nil {
 		passedOn = next.Handover
+	} else if kept != nil {
+		passedOn = kept.Handover
 	}
 	drop := func(name string, state []byte, why string) {
 		if len(state) > 0 {
@@ -64,12 +67,15 @@ func droppedHandovers(stored progress, next *record.Activation) (steps []model.S
 // withLosses returns a wish that has just been done, with the handovers that its moves have lost. It stays done, because a drain has to hold.
 func withLosses(w model.Wish, covered iter.Seq[*unit]) model.Wish {
 	empties := w.What.Empties() || w.What == model.Bar
-	if !empties && !w.What.Moves() && w.What != model.Rebalance {
+	if !empties && !w.What.Moves() && w.What != model.Rebalance && w.What != model.Halt {
 		return w
 	}
 	var units []string
 	var why string
 	for u := range covered {
+		if kept := u.order.Kept; kept != nil && kept.Loss.Wish >= w.ID && (w.What == model.Halt || (empties && u.order.Last == w.Member)) {
+			units, why = append(units, u.name.String()), kept.Loss.Why
+		}
 		a := u.order.Active
 		if a == nil || a.Loss.Wish < w.ID {
 			continue

@@ -25,7 +25,7 @@ func TestWhichHandoversCountAsDropped(t *testing.T) {
 	} {
 		c.report.Member, c.report.Instance.App = holder, "till"
 		u := &unit{order: record.Order{Active: given}, reports: []record.Report{c.report}}
-		if steps := droppedHandovers(u.stored(nil), c.next); (len(steps) == 1) != c.isDropped {
+		if steps := droppedHandovers(u.stored(nil), c.next, nil); (len(steps) == 1) != c.isDropped {
 			t.Errorf("%s: %v", name, steps)
 		}
 	}

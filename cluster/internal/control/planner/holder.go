@@ -97,7 +97,7 @@ func (t *turn) withdraw() {
 	if h := t.formerHolder(a); !h.IgnoresStop() || !t.another(a.Member) {
 		return
 	}
-	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.rules.answer))
+	why := fmt.Sprintf("%s has not said within %v that it has stopped", t.call(a.Member), spec.Duration(t.stopWithin()))
 	if f, failed := t.choice.Failure(a.Member.Name); t.up(a.Member.Name) == a.Member && (!failed || f.Epoch != a.Epoch) {
 		t.avoid(record.Failure{Member: a.Member, Epoch: a.Epoch, Err: why, Active: true}, "it has not answered")
 	}

@@ -62,7 +62,7 @@ func (p *Planner) adopt(t *turn) {
 	if out.moved != nil {
 		plan.Moved = append(plan.Moved, *out.moved)
 	}
-	plan.Dropped = append(plan.Dropped, droppedHandovers(u.stored(&p.census), t.last())...)
+	plan.Dropped = append(plan.Dropped, droppedHandovers(u.stored(&p.census), t.last(), t.order.Kept)...)
 	p.register(u, &u.order, false)
 	u.order, u.stages = t.order, t.current
 	p.account(u, 1)

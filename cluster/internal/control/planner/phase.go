@@ -78,7 +78,7 @@ func becomeEnding(o *record.Order, last *record.Activation, why string) {
 
 // becomeVacant forgets the last activation, which must have ended, except for the name of its member.
 func becomeVacant(o *record.Order, last string) {
-	o.Active, o.Previous = nil, nil
+	o.Active, o.Previous, o.Kept = nil, nil, nil
 	o.Quiesce, o.Target = false, model.Member{}
 	o.LostAt, o.Cause, o.Last = time.Time{}, "", last
 }

@@ -92,22 +92,35 @@ func (p progress) failed(member model.Member, epoch uint64) (record.Report, bool
 // handover collects what the applications of an activation left for the next. One that never came to run leaves what it was given.
 func (p progress) handover(a *record.Activation) map[string][]byte {
 	var left map[string][]byte
+	keep := func(key string, state []byte) {
+		if len(state) == 0 {
+			return
+		}
+		if left == nil {
+			left = map[string][]byte{}
+		}
+		left[key] = bytes.Clone(state)
+	}
 	for _, name := range p.works(p.of.runOf(a)) {
-		var state []byte
+		several := record.SeveralOf(name)
 		switch r, ok := p.of.report(a.Member, name, a.Epoch); {
 		case ok && r.HandoverUnused && r.Epoch == a.Epoch:
-			state = a.Handover[name]
-		case ok && r.Phase == record.Quiesced:
-			state = r.Handover
-		}
-		if len(state) > 0 {
-			if left == nil {
-				left = map[string][]byte{}
-			}
-			left[name] = bytes.Clone(state)
+			keep(name, a.Handover[name])
+			keep(several, a.Handover[several])
+		case ok && (r.Phase == record.Quiesced || r.Phase == record.Idle):
+			keep(name, r.Handover)
+			keep(several, r.Handovers)
 		}
 	}
 	return left
+}
+
+// hasLost reports whether the planned stop of an application of an activation has lost messages or its handover.
+func (p progress) hasLost(a *record.Activation) bool {
+	return slices.ContainsFunc(p.of.runOf(a), func(name string) bool {
+		r, _ := p.of.report(a.Member, name, a.Epoch)
+		return r.Lost
+	})
 }
 
 // released returns an activation that is taken back after a fault. It keeps its handover if its start has failed.

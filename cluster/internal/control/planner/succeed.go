@@ -93,12 +93,19 @@ func (t *turn) withoutSuccessor(last *record.Activation) wait {
 	return t.makeRoom(last)
 }
 
-// stop ends a unit of which nothing acts any more.
+// stop ends a unit of which nothing acts any more, and keeps its handover for the next start.
 func (t *turn) stop(last *record.Activation, why string) wait {
 	if last == nil {
 		return wait{} // it has not started
 	}
+	kept := record.Kept{Handover: t.handover(last)}
+	if t.hasLost(last) {
+		kept.Loss = handoverLoss(t.copies.progress, last, t.spec.Applications, t.wishes.All())
+	}
 	becomeVacant(&t.order, last.Member.Name)
+	if hasContent := kept.Handover != nil || kept.Loss.Wish != 0; hasContent && !t.removed {
+		t.order.Kept = &kept
+	}
 	t.step("stop", why)
 	return acted
 }

@@ -243,6 +243,7 @@ func (t *turn) activate(member model.Member, last *record.Activation, why string
 	next.Fast, next.Release = t.startsFast(member, last), t.nextRelease(t.unit, member, last)
 	switch {
 	case last == nil:
+		next.Handover = o.NextHandover()
 	case last.Member.Name == member.Name: // where it was before, it starts anew: there is no other member to name
 		next.Handover = t.handover(last)
 	default:
@@ -252,7 +253,7 @@ func (t *turn) activate(member model.Member, last *record.Activation, why string
 	if last != nil && last.Member.Name != member.Name {
 		t.keepPlace(last.Member, o.LostAt)
 	}
-	if o.Quiesce && last != nil {
+	if last != nil && (o.Quiesce || t.hasLost(last)) {
 		next.Loss = handoverLoss(t.copies.progress, last, t.spec.Applications, t.wishes.All())
 	}
 	next.FenceRequired = t.rules.FenceRequired
@@ -304,7 +305,10 @@ func (t *turn) giveBack(a *record.Activation, why string) wait {
 	t.recordFailures(a.Member, a.Epoch, true)
 	t.endWaits()
 	releaseRoom(o)
-	becomeEnding(o, bare(a), why)
+	if !t.neverRan(a) { // otherwise its handover may still be unused
+		a = bare(a)
+	}
+	becomeEnding(o, a, why)
 	t.step("release "+a.Member.String(), why)
 	return acted
 }

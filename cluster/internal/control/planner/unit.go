@@ -180,6 +180,7 @@ func same(a, b *record.Order) bool {
 		sameActivation(a.Active, b.Active) && sameActivation(a.Previous, b.Previous) &&
 		slices.Equal(a.Standby, b.Standby) && slices.Equal(a.Failures, b.Failures) && slices.Equal(a.Absent, b.Absent) &&
 		slices.Equal(a.Completed, b.Completed) && maps.Equal(a.Stopped, b.Stopped) &&
+		(a.Kept == b.Kept || reflect.DeepEqual(a.Kept, b.Kept)) &&
 		(a.Service == b.Service || reflect.DeepEqual(a.Service, b.Service)) && (a.Maintenance == b.Maintenance || reflect.DeepEqual(a.Maintenance, b.Maintenance))
 }
 

@@ -56,8 +56,10 @@ type Report struct {
 	Phase    Phase          `json:"phase"`
 	Role     app.Role       `json:"role"`
 	Epoch    uint64         `json:"epoch"`              // of the latest goal that the controller has accepted; that is how an answer is told from the time before
-	Handover []byte         `json:"handover,omitempty"` // when Quiesced
-	Lag      time.Duration  `json:"lag,omitempty"`      // of a standby: how much of the active's latest work it lacks, about
+	Handover []byte         `json:"handover,omitempty"` // when Quiesced, or Idle after a planned stop
+	// Handovers has the states of all actors, if several have handed over. Handover is then the last one's.
+	Handovers []byte        `json:"handovers,omitempty"`
+	Lag       time.Duration `json:"lag,omitempty"` // of a standby: how much of the active's latest work it lacks, about
 	// Definition is what a standby runs by, or what the instance has failed by. An active one names it only if that is a former one which
 	// it keeps until it starts anew.
 	Definition model.Definition `json:"definition,omitempty"`
@@ -68,6 +70,8 @@ type Report struct {
 	StopFailed bool `json:"stop_failed,omitempty"`
 	// Crashed says that it is Idle because of Err, and waits for the leader in place of a restart.
 	Crashed bool `json:"crashed,omitempty"`
+	// Lost says that Err is about messages or a handover that a planned stop has lost.
+	Lost bool `json:"lost,omitempty"`
 	// HandoverUnused says that the activation of Epoch came with a handover, and has ended before the instance ran.
 	HandoverUnused bool `json:"handover_unused,omitempty"`
 	// Probe is nil unless the application has one. Where it has no instance, the report is Idle and has no epoch.

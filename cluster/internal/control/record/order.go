@@ -46,6 +46,8 @@ type Order struct {
 	Stopped map[string]Confirmation `json:"stopped,omitempty"`
 	// Last is the member that was active last, while the unit is stopped.
 	Last string `json:"last,omitempty"`
+	// Kept is what the last active has left for the next start, while the unit is stopped; nil if that is nothing. It is never changed in place.
+	Kept *Kept `json:"kept,omitempty"`
 	// Chosen is the member to which a Move has taken the unit against its tiers. It does not return from there to a better one.
 	Chosen string `json:"chosen,omitempty"`
 	// Trial is set until the unit has been healthy for min_healthy by a definition that may be new to it.
@@ -107,7 +109,7 @@ type Activation struct {
 	Epoch    uint64            `json:"epoch"`
 	Kind     app.Kind          `json:"kind"`
 	From     string            `json:"from,omitempty"`     // the member it fails or takes over from
-	Handover map[string][]byte `json:"handover,omitempty"` // by application
+	Handover map[string][]byte `json:"handover,omitempty"` // by application, and by SeveralOf it
 	Why      string            `json:"why,omitempty"`      // what made it necessary
 	Apps     []string          `json:"apps,omitempty"`     // what it activates; a member that lacks one of them says so
 	// FenceRequired is what its group said then. It counts once the group is removed.
@@ -124,6 +126,34 @@ type Activation struct {
 	Released bool `json:"released,omitempty"`
 	// Loss says why a move that was asked for has brought it no handover.
 	Loss HandoverLoss `json:"loss,omitzero"`
+}
+
+// SeveralOf returns the key of an application's Report.Handovers in Activation.Handover.
+func SeveralOf(application string) string { return application + "/actors" }
+
+// HandoverOf returns what an application is given.
+func (a *Activation) HandoverOf(application string) []byte {
+	if several := a.Handover[SeveralOf(application)]; len(several) > 0 {
+		return several
+	}
+	return a.Handover[application]
+}
+
+// Kept is what the stop of a unit has left.
+type Kept struct {
+	Handover map[string][]byte `json:"handover,omitempty"` // by application
+	Loss     HandoverLoss      `json:"loss,omitzero"`      // what the stop has lost
+}
+
+// NextHandover returns the handovers that the active was given, or that wait for the next one.
+func (o *Order) NextHandover() map[string][]byte {
+	switch {
+	case o.Active != nil:
+		return o.Active.Handover
+	case o.Kept != nil:
+		return o.Kept.Handover
+	}
+	return nil
 }
 
 // A HandoverLoss is for the commands that waited for a move whose former active did not stop in order.

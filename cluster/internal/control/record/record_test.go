@@ -92,7 +92,7 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 			Unit: pair, Epoch: 3, Active: &active, Previous: &record.Activation{Member: b1, Epoch: 2}, Quiesce: true, Target: b1, Standby: []model.Member{b1},
 			Failures: []record.Failure{{Member: b1, Epoch: 2, Until: at, Count: 2, Instance: instance, Err: "no disk", Active: true, Lost: true, Definition: "1f"}},
 			Absent:   []record.Absence{{Member: "b1", Since: at}}, LostAt: at, Wish: 7, StandbyWish: 6, Completed: []string{"meter"}, Cause: "a move", MoveTo: b1, Renews: true, TrialPutOff: true,
-			Renewal: record.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Chosen: "b1", Trial: record.Trial{Definition: "2e", Err: "x"}, Stopped: map[string]record.Confirmation{"b1": {Epoch: 2, Wish: 6}},
+			Renewal: record.Renewal{Member: b1, Definition: "2e"}, Last: "a1", Kept: &record.Kept{Handover: active.Handover, Loss: record.HandoverLoss{Wish: 7, Why: "x"}}, Chosen: "b1", Trial: record.Trial{Definition: "2e", Err: "x"}, Stopped: map[string]record.Confirmation{"b1": {Epoch: 2, Wish: 6}},
 			Service: &record.Service{
 				Runs: 3, Holder: "a1", Followers: []string{"b1"}, Survey: record.Survey{Number: 2, For: record.AfterEnd}, Strays: []model.Member{b1}, Retry: at,
 				Marks: map[string]record.Mark{"switch": {Position: 1<<63 + 1, HasPosition: true, Epoch: 3, Sync: []string{"b1"}, HasSync: true, SyncNumber: 1}},
@@ -100,7 +100,7 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 			Maintenance: &record.Maintenance{Number: 4, Members: []string{"a1"}, Unguarded: "a1"},
 		},
 		&record.Report{
-			Member: a1, Instance: instance, Phase: record.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Lag: time.Second, Err: "x", StopFailed: true, Crashed: true, HandoverUnused: true, Start: "normal", Since: at, Definition: "1f",
+			Member: a1, Instance: instance, Phase: record.Running, Role: app.Active, Epoch: 3, Handover: []byte{1}, Handovers: []byte{2}, Lost: true, Lag: time.Second, Err: "x", StopFailed: true, Crashed: true, HandoverUnused: true, Start: "normal", Since: at, Definition: "1f",
 			Probe: &record.Probe{Role: app.FoundActive, Position: 1<<63 + 1, HasPosition: true, Floor: 5, FloorEpoch: 3}, Maintenance: 4,
 		},
 		&record.MemberStatus{Member: a1, State: model.Suspect},

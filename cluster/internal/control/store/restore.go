@@ -84,6 +84,7 @@ func restoredOrder(o record.Order) record.Order {
 	if o.Active, o.Previous = nil, cmp.Or(o.Active, o.Previous); o.Previous != nil {
 		o.Previous.Handover, o.Cause = nil, "the cluster was restored"
 	}
+	o.Kept = nil // a start after the backup may have taken it
 	if o.Service != nil && slices.ContainsFunc(slices.Collect(maps.Values(o.Service.Marks)), namesData) {
 		s := *o.Service
 		s.Restored, s.Restart = true, record.Crash{}

@@ -116,7 +116,7 @@ func (m *Masker) field(name string, v any, as hidden) any {
 	switch {
 	case isSecret(name):
 		as = secret
-	case strings.EqualFold(name, "handover"):
+	case strings.EqualFold(name, "handover"), strings.EqualFold(name, "handovers"):
 		return nil // bytes of an application, which nobody needs to take its steps again
 	case strings.EqualFold(name, "env"):
 		as = max(as, private)

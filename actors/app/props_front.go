@@ -1,0 +1,120 @@
+package app
+
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/process"
+)
+
+// heldOffHeader tells the other workers of a broadcast pool, which share an envelope, that its message has been sent back or refused.
+const heldOffHeader = "gendac-held-off"
+
+// claim reports whether a front may have a message, which has otherwise gone back through the door or was refused. The stamp is either the
+// given one or in the header, and claim takes it off. A future that meets a jam is refused too, if it has come through a router.
+func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp, isJammed bool) bool {
+	g.stamps.Lock()
+	defer g.stamps.Unlock()
+	if stamp.Ticket == 0 {
+		stamp = departure.TakeStamp(envelope)
+	}
+	if stamp.Ticket == 0 { // the message has come by another way, or another worker has claimed it
+		return envelope.GetHeader(heldOffHeader) == ""
+	}
+	leaving := &g.role().departure
+	if !g.serves() {
+		leaving.Close() // the controller may not know yet that the lease has ended
+	}
+	call, _ := envelope.Message.(*process.Request)
+	isClaimed := leaving.Claim(envelope, stamp, call)
+	if isClaimed && !isJammed {
+		return true
+	}
+	if isClaimed {
+		g.jam.shed(func() { refuse(g.tree.system, who, envelope) })
+	}
+	envelope.Header = map[string]string{heldOffHeader: "yes"} // the sender may use its own map again
+	return false
+}
+
+// turnAway refuses a message that no actor will get, unless it goes back through the door.
+func (g *mailGuard) turnAway(who *actor.PID, envelope *actor.MessageEnvelope) {
+	if g.claim(who, envelope, departure.Stamp{}, false) {
+		refuse(g.tree.system, who, envelope)
+	}
+}
+
+// passTo gives a message of the door to the actor that takes it, or to a router. A router may drop or unwrap it, or have routees outside
+// of the tree, so the door cannot rely on a claim. It then keeps no copy, and a worker that finds the door closed sends the message back.
+func (g *mailGuard) passTo(proc actor.Process, pid *actor.PID, isRouter bool, envelope *actor.MessageEnvelope) {
+	if stamp := departure.StampOf(envelope); isRouter && stamp.Ticket != 0 {
+		departure.TakeStamp(envelope)
+		if !g.role().departure.Claim(envelope, stamp, nil) {
+			return
+		}
+		envelope = actor.WrapEnvelope(stamp.PutOn(envelope))
+	}
+	proc.SendUserMessage(pid, delegate(envelope, pid, g.route.front()))
+}
+
+// keepsOut reports whether a front has sent a message back, or has refused it because of a jam.
+func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
+	jam := &a.guard.jam
+	isJammed := departure.IsFutureRequest(envelope) && jam.refuses(a)
+	return !a.guard.claim(a.pid, envelope, a.postedStamp(envelope), isJammed) || jam.shedsCall(a, envelope)
+}
+
+// refuseLate refuses a message that has come after the role. A refusal is not refused in its turn.
+func (g *mailGuard) refuseLate(who *actor.PID, envelope *actor.MessageEnvelope) {
+	if _, isRefusal := envelope.Message.(*actor.DeadLetterResponse); !isRefusal && !process.IsInternal(envelope.Message) {
+		g.late.Add(1)
+		refuse(g.tree.system, who, envelope)
+	}
+}
+
+// refuse tells the sender that nobody has handled a message.
+func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEnvelope) {
+	if call, is := envelope.Message.(*process.Request); is {
+		call.Refuse(who)
+		return
+	}
+	system.DeadLetter.SendUserMessage(who, envelope)
+}
+
+// Reclaim implements process.Reclaimer.
+func (i *invoker) Reclaim(msg any) bool { return i.actor.reclaim(msg) }
+
+// reclaim takes a message from the mailbox of an actor that has ended, and reports whether it has gone back through the door.
+func (a *treeActor) reclaim(msg any) bool {
+	envelope, isEnvelope := msg.(*actor.MessageEnvelope)
+	var stamp departure.Stamp
+	if p, isPosted := msg.(*posted); isPosted {
+		envelope, isEnvelope, stamp = &p.envelope, true, p.stamp
+	}
+	if a.isSoleTop() {
+		a.guard.role().departure.Close()
+	}
+	return a.isFront() && isEnvelope && !a.guard.claim(a.pid, envelope, stamp, false)
+}
+
+// dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. That is left as it is where the user has ended
+// an ordinary child.
+func (a *treeActor) dispose(msg any) {
+	if a.reclaim(msg) || (!a.isFront() && !a.guard.isOnItsWayOut()) {
+		return
+	}
+	if p, isPosted := msg.(*posted); isPosted {
+		msg = &p.envelope
+	}
+	switch body := actor.UnwrapEnvelopeMessage(msg).(type) {
+	case *process.Request:
+		if body.Withhold() { // another worker of a broadcast pool may have taken it
+			body.Refuse(a.pid)
+		}
+	case actor.SystemMessage, actor.AutoReceiveMessage, actor.MessageBatch, *actor.DeadLetterResponse, promotion:
+	default:
+		if !process.IsInternal(body) {
+			a.guard.tree.system.DeadLetter.SendUserMessage(a.pid, msg)
+		}
+	}
+}
