@@ -60,9 +60,8 @@ type App interface {
 	// the largest are dropped. An error means that the instance cannot be reused; it is reported, and its handover is
 	// dropped.
 	//
-	// A handover travels only if a successor was chosen before Stop, or if another application of the unit has failed. If this one has
-	// failed, or the unit is halted, has lost its lease, or has no member to go to, the member logs a warning, and
-	// the next Start has none, although its Kind may be Takeover. What must not be lost belongs in Context.Dict.
+	// The handover of a planned stop is kept until a start takes it. After a failure of this application or the end of its lease, the next
+	// Start has none, although its Kind may be Takeover. What must not be lost belongs in Context.Dict.
 	Stop(ctx *Context) (handover []byte, err error)
 
 	// Receive handles a message sent to the instance's PID, in the order of arrival. ctx is that of the latest

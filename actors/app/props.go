@@ -31,11 +31,11 @@ import (
 // The application is the actor's whole tree: all that is spawned through the context of one of its actors. From, StartOf, TakeHandover and
 // HandOver work in each. A router's pool counts as one actor, which fails when its router gives up on a worker.
 //
-// In a planned stop, new calls and the messages of routers go to the successor, and the work under way has up to a second before the role
-// ends. A short backlog in the tree's mailboxes prolongs that to 3 s; see also Actor.FinishBacklog. Then the functions of Context.Go
-// have up to 5 s to return, and then the actor is poisoned.
+// However the role ends, the calls and the messages of routers that no actor has seen go to the next instance. In a planned stop, the actors
+// first finish what they have accepted, for up to the application's drain_timeout. Then the role ends, the functions of Context.Go have up
+// to 5 s to return, and the actor is poisoned.
 //
-// What comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
+// What else comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
 // call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
 // ends. After that an actor gets only the messages of its life cycle and continuations of ReenterAfter, unless it is a process.Machine with
 // a Stop function. A callback can outlast the lease: before an act that only one may do, ask Context.Active.
@@ -66,9 +66,8 @@ type Actor struct {
 	StopHangAfter time.Duration
 	// PatientStop exempts the orderly stop of a healthy tree from StopHangAfter, while the lease is held.
 	PatientStop bool
-	// FinishBacklog lets a planned stop keep the role until the actors have handled their messages, and all that their handlers send each
-	// other, for half of the stop timeout and at most 30 s. Calls wait meanwhile. If work is left after that time, the command that has
-	// asked for the move fails. The stop does not wait for what timers, goroutines and actors outside of the tree have yet to send.
+	// FinishBacklog lets a planned stop also wait for what the actors keep sending themselves, which is otherwise taken for polling. Work
+	// that never pauses then takes the whole drain_timeout, and fails the command that has asked for the move.
 	FinishBacklog bool
 }
 

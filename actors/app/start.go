@@ -97,7 +97,7 @@ type Start struct {
 	From     string // the member that was active before, for Failover and Takeover; else empty
 	Role     Role   // the role to enter
 	Epoch    uint64 // the fencing token of this activation; it only rises, cluster-wide, for one instance's group
-	Handover []byte // what the predecessor's Stop returned, for Takeover; nil when there is none. Not to be changed.
+	Handover []byte // what the predecessor's Stop returned in a planned stop; nil when there is none. Not to be changed.
 }
 
 // String is the kind, and where it came from, for people: "normal", "failover(a1)", "takeover(a1)", "restart".

@@ -48,8 +48,8 @@
 // # Promises
 //
 // The Context of a role is left, and so never Active again, before App.Stop is called and before any report of a phase
-// other than Starting, Running, Quiescing and Stopping. In a planned stop it lasts for up to a second of those last two, for the work
-// under way. A report of Idle, Quiesced or Failed therefore means that nothing of this instance can
+// other than Starting, Running, Quiescing and Stopping. In a planned stop it lasts for up to Limits.DrainTimeout of those last two, for the
+// accepted work. A report of Idle, Quiesced or Failed therefore means that nothing of this instance can
 // act under the epochs it was active under so far, and no later goal brings one back: a goal to be active needs an epoch
 // higher than every one that was left. Between two entries into a role there is always a Stop, except from standby to active, which is
 // a second Start on the same value.

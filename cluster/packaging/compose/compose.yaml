@@ -8,7 +8,7 @@ x-member: &member
   image: gendac:dev
   pull_policy: never
   restart: unless-stopped
-  stop_grace_period: 90s
+  stop_grace_period: 2m
   cap_drop: [ALL]
   environment:
     GENDAC_SECRET: ${GENDAC_SECRET:?see the first lines of compose.yaml}

@@ -89,7 +89,7 @@ spec:
     spec:
       serviceAccountName: gendac
       enableServiceLinks: false # they would be variables that begin with GENDAC_
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         fsGroup: 65532

@@ -53,7 +53,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # they would be variables that begin with GENDAC_
-      terminationGracePeriodSeconds: 90 # at SIGTERM a member passes leadership on
+      terminationGracePeriodSeconds: 120 # at SIGTERM a member passes leadership on
       securityContext:
         runAsNonRoot: true
         fsGroup: 65532
@@ -130,7 +130,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # they would be variables that begin with GENDAC_
-      terminationGracePeriodSeconds: 90 # at SIGTERM a member passes its units on
+      terminationGracePeriodSeconds: 120 # at SIGTERM a member passes its units on
       securityContext:
         runAsNonRoot: true
         fsGroup: 65532

@@ -78,7 +78,7 @@ job "gendac" {
 
     task "gendac" {
       driver       = "docker"
-      kill_timeout = "30s"
+      kill_timeout = "2m" # needs max_kill_timeout on the client
 
       config {
         image        = var.image

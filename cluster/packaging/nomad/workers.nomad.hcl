@@ -87,7 +87,7 @@ job "gendac-workers" {
 
     task "gendac" {
       driver       = "docker"
-      kill_timeout = "30s"
+      kill_timeout = "2m" # needs max_kill_timeout on the client
 
       config {
         image        = var.server_image == "" ? var.image : var.server_image
@@ -164,7 +164,7 @@ job "gendac-workers" {
 
     task "gendac" {
       driver       = "docker"
-      kill_timeout = "30s"
+      kill_timeout = "2m" # needs max_kill_timeout on the client
 
       config {
         image        = var.image
