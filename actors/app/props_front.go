@@ -97,10 +97,10 @@ func (a *treeActor) reclaim(msg any) bool {
 	return a.isFront() && isEnvelope && !a.guard.claim(a.pid, envelope, stamp, false)
 }
 
-// dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. That is left as it is where the user has ended
-// an ordinary child.
+// dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. The message goes back through the door, or is
+// refused.
 func (a *treeActor) dispose(msg any) {
-	if a.reclaim(msg) || (!a.isFront() && !a.guard.isOnItsWayOut()) {
+	if a.reclaim(msg) {
 		return
 	}
 	if p, isPosted := msg.(*posted); isPosted {

@@ -73,7 +73,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 				a.notePanicInStop()
 			}
 		}()
-		if a.isFront() || g.isOnItsWayOut() {
+		if a.backlog() > 0 {
 			a.proc.SendSystemMessage(a.pid, &actor.ResumeMailbox{}) // after a panic, so that dispose gets what is left
 		}
 		if a.pid.GetId() == g.name.id {

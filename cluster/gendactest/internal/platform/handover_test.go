@@ -70,15 +70,15 @@ func TestAHandoverArrivesOrItsLossIsLogged(t *testing.T) {
 		"a restart":              {func(c *cell) { c.do(model.Wish{What: model.Restart, Unit: tillUnit}) }, true},
 		"a drain":                {func(c *cell) { c.do(model.Wish{What: model.Drain, Member: activeOf(c, tillUnit)}) }, true},
 		"the member stops":       {func(c *cell) { c.stop(activeOf(c, tillUnit)) }, true},
-		"all stop at once":       {play: stopInTurn(0)},
-		"all stop during a stop": {play: stopInTurn(time.Second)},
-		"all stop at a start":    {play: stopInTurn(3200 * time.Millisecond)},
+		"all stop at once":       {stopInTurn(0), true},
+		"all stop during a stop": {stopInTurn(time.Second), true},
+		"all stop at a start":    {stopInTurn(3200 * time.Millisecond), true},
 		"the successor dies in its start": {play: func(c *cell) {
 			c.Stop(activeOf(c, tillUnit))
 			time.Sleep(3200 * time.Millisecond)
 			c.Kill(activeOf(c, tillUnit))
 		}},
-		"a halt": {play: func(c *cell) {
+		"a halt": {arrives: true, play: func(c *cell) {
 			halt := c.do(model.Wish{What: model.Halt, Unit: tillUnit})
 			c.want(c.Running()[0].Control().End(context.Background(), halt) == nil, "the halt is not taken back")
 		}},
