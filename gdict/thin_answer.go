@@ -32,7 +32,7 @@ func (d *Dict) answerQuery(req []byte) []byte {
 // answer returns the first page of one query, and what reading it has cost.
 func (s *state) answer(layout entitydata.Layout, q *wire.Query) (page *wire.Page, spent uint64) {
 	filter := entitydata.Filter{
-		KeysOnly: q.GetKeysOnly(), StoredFrom: q.GetStoredFrom(), StoredBefore: q.GetStoredBefore(),
+		KeysOnly: q.GetKeysOnly(), StoredFrom: q.GetStoredFrom(), StoredBefore: q.GetStoredBefore(), SampleBytes: q.GetSampleBytes(),
 		Copies: q.GetCopies(), Numbers: q.GetNumbers(), OnePerWake: q.GetOnePerWake() && !q.GetReverse(),
 	}
 	page = &wire.Page{}

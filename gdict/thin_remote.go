@@ -130,6 +130,7 @@ func queryOfRange(r entitydata.Range) *wire.Query {
 	return &wire.Query{
 		From: []byte(r.From), To: []byte(r.To), Limit: uint64(r.Limit), Reverse: r.Reverse,
 		KeysOnly: r.KeysOnly, StoredFrom: r.StoredFrom, StoredBefore: r.StoredBefore, Copies: r.Copies, Numbers: r.Numbers, OnePerWake: r.OnePerWake,
+		SampleBytes: r.SampleBytes,
 	}
 }
 

@@ -19,6 +19,7 @@ type application struct {
 	handled map[string]*goType // by name, the messages of a Kind's handlers
 	givenUp sync.Map           // a surrender for each activeOn whose unit was given up for want of its store
 
+	keepsDay  bool // Config.Remember was zero: see storeconn.Config
 	contract  shape.Contract
 	rehearsal *rehearsal // nil outside of package entitytest
 }

@@ -22,6 +22,7 @@ func Call[R any](ctx context.Context, g *Group, key string, req proto.Message) (
 
 // CallOnce is Call for a request that has an id of up to 128 bytes. It goes on across one failover; a second is ErrOutlived. The reply is stored together with the
 // state, and every call with the same key and id gets that reply for Config.Remember. So repeat it after active.ErrUncertain.
+// The default is a day. If replies would then take over a quarter of the dictionary, the oldest go first, but none before five minutes.
 // An outage of the key's unit or store does not use that time up. If ctx is the Entity.Context of a durable message, or of a call that
 // such a message has caused, its later attempts get the reply for as long as the message is stored.
 //

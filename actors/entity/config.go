@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/actors/entity/internal/storeconn"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -14,7 +15,7 @@ type Config struct {
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000
 	Queue    int           // messages that may wait for one entity; default 1,024
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
-	Remember time.Duration // the reply to CallOnce is kept for so long at least, not counting outages: see CallOnce; default 5 minutes
+	Remember time.Duration // the reply to CallOnce is kept for so long at least, not counting outages; default a day, or less in a crowded dictionary: see CallOnce
 	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
 	Movable  bool          // a group that has run stays in the dictionary or in Store until a Move; a new one begins in Store
 
@@ -36,7 +37,7 @@ func (c Config) filled() Config {
 	}
 	return Config{
 		Idle: cmp.Or(c.Idle, 2*time.Minute), Max: cmp.Or(c.Max, 100_000), Queue: cmp.Or(c.Queue, 1024),
-		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, 5*time.Minute), Store: c.Store, Movable: c.Movable,
+		Timeout: cmp.Or(c.Timeout, 30*time.Second), Remember: cmp.Or(c.Remember, storeconn.LeastRemember), Store: c.Store, Movable: c.Movable,
 		Attempts: cmp.Or(c.Attempts, 25), Deliveries: cmp.Or(c.Deliveries, 1024), Exposed: c.Exposed, Batch: c.Batch,
 	}
 }

@@ -100,6 +100,7 @@ func (k *Kind) App() func() app.App {
 		c.Exposed = Expose(c.Exposed.requests...) // an init function may have given them other names since
 	}
 	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}, contract: k.contract()}
+	a.keepsDay = k.Config.Remember == 0
 	for _, message := range k.messages {
 		registry.handled.Store(handledIn{k.group, message}, a.contract.Accept)
 		known, err := registry.find(message)

@@ -48,7 +48,7 @@ func (s *slot) recall(j *job, msg any) *refusal {
 	case r != nil:
 		return r
 	case stored == nil && j.age > 0 && j.age+s.unit.clock()-j.came >= s.unit.Remember:
-		return failed(fmt.Errorf("entity: the first attempt is older than Config.Remember, %v", s.unit.Remember))
+		return failed(fmt.Errorf("entity: the first attempt is older than the least time of Config.Remember, %v", s.unit.Remember))
 	case stored == nil:
 		return nil
 	case mayBeSameRequest(stored.GetRequest(), j.digest):

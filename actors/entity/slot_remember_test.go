@@ -130,7 +130,7 @@ func TestAnOutageDoesNotUseUpARequestID(t *testing.T) {
 		actorstest.Sleep(6 * time.Minute)
 		s.says("a", "1", "add x", "xx")
 	}
-	onEachStore(t, entity.Config{}, play{}, func(t *testing.T, s stage) {
+	onEachStore(t, entity.Config{Remember: 5 * time.Minute}, play{}, func(t *testing.T, s stage) {
 		check(s, func() {
 			if err := s.stop(); err != nil {
 				t.Error(err)
@@ -140,7 +140,7 @@ func TestAnOutageDoesNotUseUpARequestID(t *testing.T) {
 		})
 	})
 	store := storetest.NewMemory()
-	perform(t, entity.Config{Store: store}, play{}, func(_ *testing.T, s stage) {
+	perform(t, entity.Config{Store: store, Remember: 5 * time.Minute}, play{}, func(_ *testing.T, s stage) {
 		check(s, func() {
 			store.Stall()
 			actorstest.Sleep(10 * time.Minute)

@@ -86,6 +86,8 @@ func (local *localGroup) addTroubles(of func(group string) *entityhost.GroupStat
 	view := units[0].dict.View()
 	g, report := of(local.group), local.monitor.Report(view, moving.Read(view).Moves(local.group))
 	g.StoreFailing = entityhost.Trouble(cmp.Or(report.StoreFailing, moving.Stalled(view, local.group)))
+	lasts, cut := units[0].conn.IDsLast(view)
+	g.IDsLast, g.IDsCutShort = lasts, entityhost.Trouble{Since: cut}
 	g.LostWrites = entityhost.Trouble(report.LostWrites)
 	for group, t := range report.Stranded {
 		of(group).Stranded = entityhost.Trouble(t)

@@ -84,6 +84,7 @@ func (u *unit) connect() {
 	u.conn = storeconn.New(storeconn.Config{
 		Role: u.role, Life: u.life, Clock: u.uptime, Dict: u.dict, Owner: u.owner, Claims: u.claims, Copies: u.copies,
 		Store: u.Store, Movable: u.Movable, Within: storeWithin(u.Config), DoubtFor: min(u.Timeout, u.Remember), Remember: u.Remember,
+		KeepsDay:   u.app.keepsDay,
 		CheckTypes: func() error { return checkTypes(u.app.contract, u.dict, u.group) },
 		Recovered:  func() { u.local.scanner.Poke() },
 		GiveUp: func(why error) {

@@ -16,6 +16,9 @@ type GroupStats struct {
 	Parked  int // durable messages that are not tried any more; they do not count as Failing
 	Stuck   int // actors that were abandoned in a callback, and have not ended
 
+	// IDsLast is the age up to which the group has all its request ids. It is zero on a member without a unit of the group.
+	IDsLast time.Duration
+
 	// Each of these is zero if there is no such trouble.
 	OldestFailing, OldestParked, OldestStuck Trouble
 	StoreFailing                             Trouble // requests to the store keep failing, or the group may not use it
@@ -25,6 +28,7 @@ type GroupStats struct {
 	KeyFailing                               Trouble // many of them fail, because of one key
 	StateDrifts                              Trouble // a state would behave differently once it is loaded
 	StateTooNew                              Trouble // a key has failed with entity.ErrTooNew
+	IDsCutShort                              Trouble // request ids are erased early, for lack of room in the dictionary
 	TypeChanged                              Trouble // an actor of entity.OfProps would misread its state or a durable message
 
 	// Recent counts the outcomes of the last ten seconds, or of up to a minute if there are few. RecentFailed counts the failures among them.

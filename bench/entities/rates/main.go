@@ -26,6 +26,7 @@ var (
 	rounds   = flag.Int("rounds", 5, "rounds of each measure; bursts have fewer")
 	lasts    = flag.Duration("for", 700*time.Millisecond, "length of a round")
 	only     = flag.String("only", "", "regular expression for the cells to measure, as in '64 callers/pgstore$'")
+	oldIDs   = flag.Int("ids", 0, "request ids that PostgreSQL has beforehand, for the present version only")
 	profile  = flag.String("profile", "", "directory for a CPU profile of each member in each round")
 	asMember = flag.String("member", "", "internal: the member's settings")
 )

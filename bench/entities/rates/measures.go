@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"log"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -23,6 +24,7 @@ const (
 	rejected     = "handlers that reject at 100 KB"
 	withIDs      = "64 callers with ids"
 	hotKeyIDs    = "64 callers of one key with ids"
+	coldIDs      = "64 cold calls with ids"
 	warmReads    = "a lone read of 1 kB"
 	coldReads    = "a lone cold read of 1 kB"
 	manyCold     = "64 cold reads of 1 kB"
@@ -97,6 +99,11 @@ func measures() []measure {
 			order: order{Callers: 64, For: *lasts, Prefix: "ids", Keys: 1, Request: request{Add: 1}, HasIDs: true},
 			setUp: order{Callers: 64, Calls: 20_000, Prefix: "ids", Keys: 1, HasIDs: true}, // more ids than a key keeps in memory
 		},
+		measure{
+			name:  coldIDs,
+			order: order{Callers: 64, For: *lasts, Keys: keys, Request: request{Add: 1, Stop: true}, HasIDs: true},
+			setUp: order{Callers: 64, Calls: keys, Keys: keys, Request: request{Stop: true}, HasIDs: true},
+		},
 		measure{name: hotInbox, order: order{Callers: 8, Calls: 40, Keys: 40, Request: request{Send: atOnce, To: "inbox"}}},
 		measure{name: transfers, order: order{Callers: 64, For: *lasts, Keys: keys, Request: request{Add: -1, Send: 1}}},
 		measure{
@@ -128,7 +135,7 @@ func (c *cluster) cells() (all table) {
 	for _, group := range []string{onDictionary, onPostgres, onBarePool, withHandlers} {
 		warmUp := sync.OnceValue(func() error {
 			_, err := c.all(order{Group: group, Callers: 32, Calls: keys, Keys: keys, Request: request{Add: 1}}) // a failed call only leaves a key cold
-			return err
+			return errors.Join(err, c.storeOldIDs(group))
 		})
 		for _, m := range measures() {
 			if m.appliesTo(group) {
@@ -137,6 +144,26 @@ func (c *cluster) cells() (all table) {
 		}
 	}
 	return all
+}
+
+// storeOldIDs gives the keys of the present version on PostgreSQL the replies of -ids requests, from the last 23 hours.
+func (c *cluster) storeOldIDs(group string) error {
+	if *oldIDs == 0 || group != onPostgres || c.suffix != "" {
+		return nil
+	}
+	const span = 23 * time.Hour
+	perKey := *oldIDs / keys
+	swap := fmt.Sprintf(`SET LOCAL search_path = %s; SET LOCAL maintenance_work_mem = '1GB';
+		CREATE TABLE filled (LIKE gendac_entity_reply);
+		INSERT INTO filled SELECT '%s', k, n, '\x00', %d + (i::bigint * %d + j) * %d
+			FROM (SELECT i, convert_to(i::text, 'UTF8') k FROM generate_series(0, %d) i OFFSET 0) keys,
+				(SELECT j, convert_to(left(md5(j::text), 13), 'UTF8') n FROM generate_series(1, %[4]d) j OFFSET 0) ids;
+		ALTER TABLE filled ADD PRIMARY KEY (grp, key, id); CREATE INDEX ON filled (grp, at);
+		DROP TABLE gendac_entity_reply; ALTER TABLE filled RENAME TO gendac_entity_reply`, // much faster than to insert into the indexes
+		c.schema, group, time.Now().Add(-span).UnixMicro(), perKey, span.Microseconds()/int64(*oldIDs), keys-1)
+	log.Printf("storing %d ids", *oldIDs)
+	defer log.Print("the ids are stored")
+	return errors.Join(c.pg.execute(swap), c.pg.execute("VACUUM ANALYZE "+c.schema+".gendac_entity_reply"), c.pg.execute("CHECKPOINT"))
 }
 
 func (c *cluster) prepare(o order) error {

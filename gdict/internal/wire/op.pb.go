@@ -3371,6 +3371,7 @@ type Query struct {
 	Copies        int32    `protobuf:"varint,9,opt,name=copies,proto3" json:"copies,omitempty"`
 	Numbers       []int32  `protobuf:"varint,10,rep,packed,name=numbers,proto3" json:"numbers,omitempty"`
 	OnePerWake    bool     `protobuf:"varint,11,opt,name=one_per_wake,json=onePerWake,proto3" json:"one_per_wake,omitempty"`
+	SampleBytes   int64    `protobuf:"varint,12,opt,name=sample_bytes,json=sampleBytes,proto3" json:"sample_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3480,6 +3481,13 @@ func (x *Query) GetOnePerWake() bool {
 		return x.OnePerWake
 	}
 	return false
+}
+
+func (x *Query) GetSampleBytes() int64 {
+	if x != nil {
+		return x.SampleBytes
+	}
+	return 0
 }
 
 var File_gendac_gdict_v1_op_proto protoreflect.FileDescriptor
@@ -3721,7 +3729,7 @@ const file_gendac_gdict_v1_op_proto_rawDesc = "" +
 	"\x04next\x18\x03 \x01(\fR\x04next\x12\x10\n" +
 	"\x03rev\x18\x04 \x01(\x04R\x03rev\x12#\n" +
 	"\rtakes_batches\x18\x05 \x01(\bR\ftakesBatches\x12)\n" +
-	"\x04more\x18\x06 \x03(\v2\x15.gendac.gdict.v1.PageR\x04more\"\xbe\x02\n" +
+	"\x04more\x18\x06 \x03(\v2\x15.gendac.gdict.v1.PageR\x04more\"\xe1\x02\n" +
 	"\x05Query\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\fR\x02to\x12\x14\n" +
@@ -3736,7 +3744,8 @@ const file_gendac_gdict_v1_op_proto_rawDesc = "" +
 	"\anumbers\x18\n" +
 	" \x03(\x05R\anumbers\x12 \n" +
 	"\fone_per_wake\x18\v \x01(\bR\n" +
-	"onePerWakeB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
+	"onePerWake\x12!\n" +
+	"\fsample_bytes\x18\f \x01(\x03R\vsampleBytesB.Z,github.com/gendac/gendac/gdict/internal/wireb\x06proto3"
 
 var (
 	file_gendac_gdict_v1_op_proto_rawDescOnce sync.Once

@@ -3,10 +3,13 @@ package dictstore
 import (
 	"context"
 	"errors"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/entity/storage"
+	"github.com/gendac/gendac/actors/plumbing/entitylayout"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
@@ -40,6 +43,26 @@ func (s *Store) Forget(ctx context.Context, owner storage.Owner, before time.Tim
 		return err
 	}
 	return s.ForgetUndated(ctx, PrefixOf(owner.Group), latest)
+}
+
+// A Sample stands for some bytes of the replies that were stored at about one time.
+type Sample struct {
+	At    time.Time
+	Bytes int64
+}
+
+// SampleReplies returns about one sample for each sampleBytes of a group's replies, the oldest first.
+func (s *Store) SampleReplies(ctx context.Context, keys Prefix, sampleBytes int64) (samples []Sample, err error) {
+	for e, err := range s.scan(ctx, gdict.Range{Prefix: keys.Requests()}, entitydata.Filter{StoredBefore: math.MaxInt64, SampleBytes: sampleBytes}) {
+		if err != nil {
+			return nil, err
+		}
+		if bytes := entitylayout.SampleWeight(e.Key, e.Value, sampleBytes); bytes > 0 {
+			samples = append(samples, Sample{time.UnixMicro(wire.StoredAt(e.Value)), bytes})
+		}
+	}
+	slices.SortFunc(samples, func(a, b Sample) int { return a.At.Compare(b.At) })
+	return samples, nil
 }
 
 // ForgetUndated erases the replies without a time up to a revision.

@@ -25,6 +25,7 @@ import (
 //	entity/GROUP/failed/ID               the attempts to deliver a durable message, as JSON
 //	entity/GROUP/lost                    when and how its Store was found to have lost a write
 //	entity/GROUP/served                  the latest times at which all its units were active; its replies age by these
+//	entity/GROUP/room                    the bytes of its replies, and up to which time it has erased them for lack of room
 //	entity/GROUP/types                   the shapes of the types that its releases store: see package shape
 //	entity/GROUP/moved                   the epoch of its latest move, which its Store has too
 //	entity/GROUP/store-check             its Store is to be asked for a later move; names that Store if it has the current state
@@ -112,6 +113,9 @@ func (p Prefix) Lost() string { return string(p) + "lost" }
 
 // Served returns the key of the times by which replies age.
 func (p Prefix) Served() string { return string(p) + "served" }
+
+// Room returns the key of the record of the space that the replies take.
+func (p Prefix) Room() string { return string(p) + "room" }
 
 // Types returns the key of the record of the stored types.
 func (p Prefix) Types() string { return string(p) + "types" }

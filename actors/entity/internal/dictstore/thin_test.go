@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -268,6 +269,29 @@ func TestTheDataOfAMoveStaysLocalUntilTheMoverStops(t *testing.T) {
 		}
 		if stop(); isLocal() {
 			t.Error("the data is still followed")
+		}
+	})
+}
+
+func TestAWorkerWeighsRepliesByASample(t *testing.T) {
+	withWorker(t, func(t *testing.T, w *worker) {
+		var replies []storage.Reply
+		for i := range 20_000 {
+			replies = append(replies, storage.Reply{ID: fmt.Sprint(i), Value: wire.AppendRemembered(nil, nil, 10)})
+		}
+		replies[0].Value = wire.AppendRemembered(nil, make([]byte, 900_000), 5)
+		commit(t, New(w.server), storage.Change{Key: "ann", Replies: replies})
+		local, err := New(w.server).SampleReplies(t.Context(), PrefixOf("g"), 5000)
+		check(t, err)
+		remote, err := New(w.dict).SampleReplies(t.Context(), PrefixOf("g"), 5000)
+		check(t, err)
+		var sum int64
+		for _, sample := range remote {
+			sum += sample.Bytes
+		}
+		used, _ := w.server.View().Bytes()
+		if !slices.Equal(local, remote) || len(remote) > 1000 || math.Abs(float64(sum)/float64(used)-1) > 0.05 {
+			t.Errorf("%d samples stand for %d of %d bytes; the server has %d samples", len(remote), sum, used, len(local))
 		}
 	})
 }

@@ -31,6 +31,8 @@ type Config struct {
 	Within   time.Duration // the time for one request
 	DoubtFor time.Duration // the time in which a write that was given up may yet take effect
 	Remember time.Duration // the least time for which replies are kept
+	// KeepsDay says that replies are kept for a Day where there is room. Remember is then LeastRemember.
+	KeepsDay bool
 
 	// CheckTypes compares the unit's types with the dictionary's record.
 	CheckTypes func() error

@@ -35,8 +35,10 @@ const (
 //  4. In the dictionary, only the member with the first of the active units looks at the replies.
 //  5. No reply is stamped before the latest tick, ticks only rise, and a member spaces them by its monotonic clock. Only at its first
 //     look does it trust a tick's own time. So replies outlast a step of the cluster's time.
+//  6. With Config.KeepsDay, a reply that the ticks have released stays until the hours have too, or until the dictionary needs its room.
 type replyExpiry struct {
 	ticks       Ticks             // the ticks, also those that the dictionary has not taken
+	hours       Hours             // the hours that belong to ticks
 	tickedAt    time.Time         // when the latest tick was added, on the monotonic clock; zero before the first look
 	stepAt      time.Time         // when the latest step began, on the monotonic clock
 	stepDate    time.Time         // the same by the cluster's time
@@ -91,6 +93,9 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		x.servedSince = time.Now()
 	}
 	x.stepAt, x.stepDate = time.Now(), now
+	if !c.sharesRoom() {
+		c.recordRoom(ctx, Room{})
+	}
 	if c.UsesDictionary() && c.serving().HasLowerUnit(c.Dict.View(), c.Claims.Number()) {
 		x.servedSince = time.Now() // this member does not see which units are down meanwhile
 		return every, nil
@@ -99,6 +104,9 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		some, err := c.listReplies(ctx, storage.ReplyQuery{Before: timing.EndOfTime, Limit: 1})
 		if err != nil {
 			x.servedSince = time.Now()
+		}
+		if len(some) == 0 && err == nil {
+			c.recordRoom(ctx, Room{})
 		}
 		if len(some) == 0 {
 			return every, err
@@ -112,11 +120,19 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		pause = min(every, time.Second+time.Since(x.servedSince)) // the other units may just be starting
 		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
-	if left := x.tick(ctx, c, now, every); left > 0 {
-		return left, nil
+	pause = x.tick(ctx, c, now, every)
+	if isDue := pause <= 0; isDue || c.isCrowded() {
+		before, unsampled := c.keptFrom(ctx, x.ticks.Horizon(now, every), x.hours.Horizon(now))
+		err = errors.Join(unsampled, c.forget(ctx, before))
+		if isDue {
+			err = errors.Join(err, c.forgetCopies(ctx))
+			pause = min(every, max(every/4, every-time.Since(x.stepAt))) // a long sweep must not stretch the ticks
+		}
 	}
-	err = errors.Join(c.forget(ctx, x.ticks.Horizon(now, every)), c.forgetCopies(ctx))
-	return min(every, max(every/4, every-time.Since(x.stepAt))), err // a long sweep must not stretch the ticks
+	if c.mayExceedShare() {
+		pause = min(pause, crowdedEvery)
+	}
+	return pause, err
 }
 
 // tick adds a tick and returns zero, or returns how long it is until the next tick. Of several members, one adds it.
@@ -129,17 +145,22 @@ func (x *replyExpiry) tick(ctx context.Context, c *Conn, now time.Time, every ti
 			age = min(age, time.Since(x.tickedAt)-every) // the other member has waited a quarter too
 		}
 		x.ticks, x.tickedAt = stored, time.Now().Add(-max(0, age))
+		x.hours = ParseHours(record.Value)
 	}
 	if left := every - time.Since(x.tickedAt); left > 0 {
 		return left
 	}
 	next := x.ticks.Add(now)
+	hours, value := x.hours.Add(next.Latest()), next.Encode()
+	if c.KeepsDay {
+		value = hours.Append(value)
+	}
 	if every >= time.Second || now.Sub(stored.Latest()).Abs() >= time.Second { // a short Config.Remember must not flood the log
-		if _, err := c.Dict.CompareAndStore(ctx, c.keys.Served(), record.Rev, next.Encode()); errors.Is(err, gdict.ErrConflict) {
+		if _, err := c.Dict.CompareAndStore(ctx, c.keys.Served(), record.Rev, value); errors.Is(err, gdict.ErrConflict) {
 			return every
 		}
 	}
-	x.ticks, x.tickedAt = next, x.stepAt
+	x.ticks, x.hours, x.tickedAt = next, hours, x.stepAt
 	return 0
 }
 
@@ -150,9 +171,10 @@ func (x *replyExpiry) forgetServed(ctx context.Context, c *Conn, copies int) err
 	if x.servedSince.After(before) {
 		return nil
 	}
-	return c.eraseReplies(ctx, storage.ReplyQuery{Before: expired(x.stepDate).Truncate(time.Microsecond)}, func(page []storage.Item) []storage.Item {
+	kept, err := c.keptFrom(ctx, expired(x.stepDate), x.stepDate.Add(-Day))
+	return errors.Join(err, c.eraseReplies(ctx, storage.ReplyQuery{Before: kept.Truncate(time.Microsecond)}, func(page []storage.Item) []storage.Item {
 		return slices.DeleteFunc(page, func(r storage.Item) bool { return x.downAt[ownership.CopyOf(r.Of.Key, copies)].After(before) })
-	})
+	}))
 }
 
 // forgetCopies erases the copies whose durable messages are gone. A group that does not answer keeps its copies, and is asked once.
