@@ -126,7 +126,7 @@ func judgeWays(t *testing.T, s stage, seed uint64, keys []string, outcomes *sync
 			t.Errorf("seed %d: %s has the outcome %v, and is stored: %v", seed, mark, err, isStored)
 		}
 	}
-	if g := s.stats(); g != (entityhost.GroupStats{Group: "notes", Recent: g.Recent, RecentFailed: g.RecentFailed, RecentFailedKeys: g.RecentFailedKeys, Outcomes: g.Outcomes}) {
+	if g := s.stats(); g != (entityhost.GroupStats{Group: "notes", IDsLast: g.IDsLast, Recent: g.Recent, RecentFailed: g.RecentFailed, RecentFailedKeys: g.RecentFailedKeys, Outcomes: g.Outcomes}) {
 		t.Errorf("seed %d: at rest: %+v", seed, g)
 	}
 	s.hasNoMessages()

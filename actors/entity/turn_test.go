@@ -453,7 +453,7 @@ func TestEntitiesAreObserved(t *testing.T) {
 		s.casts("a", "slow")
 		s.casts("a", "read")
 		actorstest.Sleep(0)
-		if got, want := s.stats(), (entityhost.GroupStats{Group: "notes", Live: 2, Queued: 1}); got != want {
+		if got, want := s.stats(), (entityhost.GroupStats{Group: "notes", Live: 2, Queued: 1, IDsLast: 24 * time.Hour}); got != want {
 			t.Errorf("%+v, wanted %+v", got, want)
 		}
 		if s.says("a", "", "read", ""); started.Load() != 2 || time.Duration(took.Load()) != time.Second {

@@ -307,7 +307,7 @@ func TestACallbackThatEndsItsGoroutineLeavesItsKeyUsable(t *testing.T) {
 		for range 5 {
 			s.fails("a", "", "exit x", active.ErrUncertain, "abandoned")
 		}
-		if s.says("a", "", "add y", "y"); s.stats() != (entityhost.GroupStats{Group: "notes", Live: 1}) {
+		if s.says("a", "", "add y", "y"); s.stats() != (entityhost.GroupStats{Group: "notes", Live: 1, IDsLast: 24 * time.Hour}) {
 			t.Errorf("%+v", s.stats())
 		}
 	})

@@ -189,7 +189,7 @@ func inQuarry(t *testing.T, q *quarry, c entity.Config, scene func(client, from 
 	s, err := spec.Parse([]byte(`
 cluster: quarry
 members: {m1: {}, m2: {}, m3: {}}
-applications: {labourer: {stop_timeout: 67s}}
+applications: {labourer: {}}
 groups: [{name: quarry, copies: 5, run: [labourer], standby: 1}]
 `))
 	if err != nil {

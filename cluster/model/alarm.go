@@ -55,6 +55,7 @@ const (
 	AlarmMessageParked    = "message-parked"
 	AlarmMessageStranded  = "message-stranded"
 	AlarmEntityStuck      = "entity-stuck"
+	AlarmIDsCutShort      = "ids-cut-short"
 	AlarmStoreFailing     = "store-failing"
 	AlarmStoreLostWrites  = "store-lost-writes"
 	AlarmGroupFailing     = "group-failing"
@@ -167,6 +168,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMessageParked, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmMessageStranded, Severity: Warning},
 	{Name: AlarmEntityStuck, Severity: Warning},
+	{Name: AlarmIDsCutShort, Severity: Warning},
 	{Name: AlarmStoreFailing, Severity: Critical, StopsRollout: true},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a declared group restarts by itself, and any other with its member"},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/gendac/gendac/actors/entity"
@@ -45,6 +46,9 @@ func alarmsOfEntities(g entityhost.GroupStats) (alarms []admin.Alarm) {
 	add(model.AlarmEntityStuck, g.OldestStuck,
 		fmt.Sprintf("%s still in a callback; the oldest has the key %.64q", plural.Either(g.Stuck, "timed-out entity is", "timed-out entities are"), g.OldestStuck.Key),
 		"find what the callback waits for, and give that a deadline; a restart of the member ends it")
+	add(model.AlarmIDsCutShort, g.IDsCutShort,
+		fmt.Sprintf("request ids last only %v instead of a day, for lack of room in the dictionary; a later repetition takes effect again", g.IDsLast.Round(time.Minute)),
+		"move the group to a store with gendac migrate, restart the members with a higher limit, or set Config.Remember to the time that callers need")
 	return alarms
 }
 

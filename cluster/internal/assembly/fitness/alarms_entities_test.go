@@ -17,3 +17,10 @@ func TestAHandlersErrorStaysOnTheLineOfItsAlarm(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAlarmSaysHowLongRequestIDsLast(t *testing.T) {
+	alarms := alarmsOfEntities(entityhost.GroupStats{Group: "wallets", IDsLast: 95 * time.Minute, IDsCutShort: entityhost.Trouble{Since: time.Now()}})
+	if len(alarms) != 1 || !strings.Contains(alarms[0].Text, "ids-cut-short: request ids last only 1h35m") {
+		t.Errorf("%+v", alarms)
+	}
+}

@@ -15,7 +15,6 @@ import (
 const (
 	contentsLast = time.Minute // for how long a description counts, unless the size changes by a twentieth of the limit
 	shownFolders = 3
-	entryCost    = 192 // what gdict.MaxTotal counts for an entry beside its key and value
 )
 
 // Contents says what fills a dictionary. That takes a look at every entry, so it keeps its answer for a while. The zero value is ready.
@@ -91,7 +90,7 @@ func largestFolders(view gdict.View) (largest []folder) {
 			current = folder{prefix: prefix}
 		}
 		f.keys++
-		f.bytes += len(e.Key) + len(e.Value) + entryCost
+		f.bytes += len(e.Key) + len(e.Value) + entitylayout.EntryCost
 	}
 	rank(current)
 	rank(plain)

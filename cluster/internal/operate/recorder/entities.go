@@ -101,6 +101,9 @@ func (r *Recorder) collectEntities(report reporter) {
 		sum.Live += g.Live
 		sum.Queued += g.Queued
 		sum.Overdue += g.Overdue
+		if sum.IDsLast == 0 || (g.IDsLast > 0 && g.IDsLast < sum.IDsLast) {
+			sum.IDsLast = g.IDsLast
+		}
 		sums[series] = sum
 	}
 	isSpecified := map[string]bool{otherGroups: true}
@@ -114,6 +117,9 @@ func (r *Recorder) collectEntities(report reporter) {
 		report("entities_live", float64(sums[series].Live), "group", label)
 		report("entities_queued", float64(sums[series].Queued), "group", label)
 		report("entities_overdue", float64(sums[series].Overdue), "group", label)
+		if lasts := sums[series].IDsLast; lasts > 0 {
+			report("entity_ids_last_seconds", lasts.Seconds(), "group", label)
+		}
 		report("entity_activations_total", float64(series.activations.Load()), "group", label)
 		for i, how := range outcomes {
 			report("entity_outcomes_total", float64(series.outcomes[i].Load()), "group", label, "outcome", string(how))

@@ -20,7 +20,7 @@ func TestEntitiesHaveSeriesByGroup(t *testing.T) {
 			f.observer.Activated(fmt.Sprint("g", i))
 		}
 		shown := f.shows(series{
-			"entity_outcomes_total pair broken": 1, "entity_outcomes_total pair answered": 0,
+			"entity_outcomes_total pair broken": 1, "entity_outcomes_total pair answered": 0, "entity_ids_last_seconds pair": 3600,
 			"entities_live pair": 5, "entities_queued pair": 6, "entities_overdue pair": 7, "entity_activations_total pair": 2,
 			"entity_call_seconds pair": 3, "entity_stage_seconds pair queue": 2, "entity_activations_total (other)": 3,
 		})

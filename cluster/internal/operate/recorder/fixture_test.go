@@ -75,7 +75,7 @@ func inFixture(t *testing.T, cfg telemetry.Config, groups string, test func(*tes
 			Roles:     roles.NewSource(f.look, func() []model.Unit { return nil }),
 			Links:     func() remoting.Stats { return remoting.Stats{Stale: 3, Refused: 4} }, Severity: func(string) string { return "warning" },
 			Entities: func() []entityhost.GroupStats {
-				return []entityhost.GroupStats{{Group: "pair", Live: 5, Queued: 6, Overdue: 7}}
+				return []entityhost.GroupStats{{Group: "pair", Live: 5, Queued: 6, Overdue: 7, IDsLast: time.Hour}}
 			},
 			ObserveEntities: func(o entityhost.Observer) func() {
 				f.observer = o

@@ -44,6 +44,7 @@ var observed = map[string]string{
 	"entities_live":                        "Entities whose actor runs on this member.",
 	"entities_queued":                      "Messages that wait for an entity.",
 	"entities_overdue":                     "Durable messages that were over a second late, or without a delay and not handled, at the latest scan.",
+	"entity_ids_last_seconds":              "The age up to which a group has all its request ids.",
 	"entity_activations_total":             "Actors of entities that this member has started.",
 	"entity_outcomes_total":                "Calls, casts and attempts at durable messages that have ended on this member.",
 	"admin_requests_total":                 "Requests that the admin API has answered.",
