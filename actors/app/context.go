@@ -82,6 +82,11 @@ func Enter(e Entry) (ctx *Context, leave func()) {
 	below, cancel := context.WithCancelCause(context.Background())
 	ctx = &Context{parent: below, entry: e}
 	ctx.acting.Store(e.Role == Active && e.Lease != nil)
+	journals := &ctx.departure.Journals
+	journals.Instance = e.Instance
+	if e.Role == Active {
+		journals.Lease, journals.Term = e.Lease, e.Term
+	}
 	return ctx, func() {
 		ctx.acting.Store(false)
 		ctx.leaving.Lock()

@@ -14,12 +14,13 @@ import (
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
 	"github.com/gendac/gendac/actors/internal/stacks"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
 // Go cannot end a goroutine, so a tree that does not stop is abandoned:
 //
-//  1. Its role has ended. An actor that unblocks gets the messages of its stop and no other, and spawns nothing.
+//  1. Its role has ended. An actor that unblocks gets the messages of its stop and no other, spawns nothing, and writes no journal.
 //  2. While anything of it runs, the instance does not start again under its epoch, so the epoch fences what it may still write.
 //  3. A start under another epoch takes the names of its actors, and their late end leaves those names alone.
 
@@ -44,6 +45,7 @@ func (g *mailGuard) abandon(how string) error {
 	if known, is := abandonedTrees.Load(g); is { // a stop that is retried
 		return fmt.Errorf("app: %s", known.(hangs.Hang).Why)
 	}
+	g.journals().Close()
 	g.tree.halt()
 	g.tree.abandoned.Store(true)
 	busy := g.tree.busy()
@@ -66,6 +68,9 @@ func (g *mailGuard) abandon(how string) error {
 	}
 	return failure
 }
+
+// journals returns the fence of the tree's persistent actors.
+func (g *mailGuard) journals() *journal.Fence { return &g.role().departure.Journals }
 
 // stillHangs reports whether the tree is abandoned, and something of it still runs.
 func (g *mailGuard) stillHangs() bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -148,7 +149,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 	}()
 	if name != t.guard.name.id && t.guard.declared.Name != "" {
 		own := strings.TrimSuffix(name, "@"+t.guard.group())
-		props.Configure(process.WithSubstituteName(own, func(_ string, why error) { t.guard.fail(name, why) }))
+		props.Configure(journal.Qualified{Own: own, Refused: func(why error) { t.guard.fail(name, why) }}.CheckJournals)
 	}
 	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
 	if err == nil {

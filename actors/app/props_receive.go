@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -52,7 +53,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 			return // this is the restart, and a stop follows
 		}
 		a.promoted = false
-		a.deliver(next, c, envelope, nil)
+		a.deliver(next, journal.Attach(c, g.journals), envelope, nil)
 		a.promote(next, c)
 		return
 	case *actor.Restarting:

@@ -2,13 +2,14 @@ package app
 
 import (
 	"errors"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/app/internal/hostfields"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 func init() {
@@ -31,17 +32,15 @@ func slowActors(system *actor.ActorSystem) (slow []hangs.Hang) {
 	return slow
 }
 
+// downAfter is the time after which a write that holds back a successor raises an alarm.
+const downAfter = 25 * time.Second
+
 // downActors is hangs.DownActors.
 func downActors(system *actor.ActorSystem) (down []hangs.Hang) {
-	for _, lapse := range supervisor.Lapses(system) {
-		why := "although its predecessor has ended"
-		if lapse.IsHeld {
-			why = "because its predecessor still hangs"
-		}
-		if instance, isStopping := treeBehind(lapse.Waiter); isStopping {
-			lapse.Dismiss(system)
-		} else {
-			down = append(down, hangs.Hang{Instance: instance, Since: lapse.Since, Why: "actor " + lapse.Name + " is down " + why})
+	for _, write := range journal.LateWrites(system) {
+		if time.Since(write.Since) >= downAfter {
+			why := "actor " + write.Journal + " is down, because a write of its predecessor has not returned"
+			down = append(down, hangs.Hang{Instance: write.Instance, Since: write.Since, Why: why})
 		}
 	}
 	return down

@@ -113,6 +113,10 @@ func (h *shell) lift(ctx actor.Context) (input, bool) {
 		}
 		return h.input(msg), true
 	case expired:
+		if msg.What == retryDeadline && h.role.isWriting() { // the steps of the wait would push all others out of the journal
+			h.disarm = process.After(ctx, writePoll, msg)
+			break
+		}
 		if extra := h.role.overtime(msg); extra > 0 {
 			h.disarm = process.After(ctx, extra, msg)
 			break
@@ -144,6 +148,10 @@ func (h *shell) step(s state, in input) (state, []effect) {
 		s = h.cfg.start()
 	}
 	next, fx := step(s, in)
+	if endsActiveRole(s, next) && h.role.fenceJournals() {
+		in.Writing = true
+		next, fx = step(s, in)
+	}
 	h.journal.add(h.cfg.start, s, in, next, fx)
 	if edge, lacks := undeclared(s, in, next); lacks {
 		h.cfg.Logger.LogAttrs(context.Background(), slog.LevelError, "a change that no table has: report it as a bug of gendac, with the journal", h.named(slog.String("what", edge.String()))...)

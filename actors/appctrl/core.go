@@ -254,7 +254,7 @@ func (t *turn) startFailed(ev startFailed) {
 		t.leave(Stopping)
 		return
 	}
-	t.discard(false)
+	t.discardAfterWrites(false)
 }
 
 func (t *turn) stopped(ev stopped) {
@@ -262,6 +262,9 @@ func (t *turn) stopped(ev stopped) {
 		return
 	}
 	t.do(disarm{})
+	if ev.Err == "" && t.in.Writing {
+		ev.Err = "an abandoned actor is still writing"
+	}
 	if ev.Err != "" && t.demoting() {
 		t.fail("demote: " + ev.Err)
 		t.leave(Stopping)
@@ -283,7 +286,7 @@ func (t *turn) stopped(ev stopped) {
 		t.failStop(ev.Incomplete)
 	}
 	if t.Phase == Stopping || ev.Err != "" {
-		t.discard(false)
+		t.discardAfterWrites(false)
 		if isHealthy && ev.Err == "" && t.Phase == Idle { // the leader keeps the handover for a later start
 			t.handOver(ev.Handover)
 		}
@@ -342,7 +345,7 @@ func (t *turn) exited(ev exited) {
 		t.fail("exited: " + ev.Reason)
 	case Idle, Failed, Completed:
 	}
-	t.discard(false)
+	t.discardAfterWrites(false)
 }
 
 func (t *turn) expired(ev expired) {

@@ -12,11 +12,16 @@ const (
 	lastRetry  = 30 * time.Second
 )
 
+// writePoll is how often a controller looks whether a write in flight has returned.
+const writePoll = 100 * time.Millisecond
+
 // A failedStop is a stop of an active instance that has not succeeded yet. It is never changed in place.
 type failedStop struct {
 	Err     string
 	Pause   time.Duration // before the latest retry
 	Calling bool          // App.Stop has yet to return
+	// AwaitsWrite is true if the value is given up, and only a write in flight is waited for.
+	AwaitsWrite bool `json:",omitempty"`
 }
 
 // mustStop says whether only a successful App.Stop ends the present role.
@@ -36,8 +41,28 @@ func (t *turn) hold(why string, calling bool) {
 	t.tell()
 }
 
+// writeInFlight is the Err of a stop that waits for a persistent actor's provider.
+const writeInFlight = "a write to a journal has not returned, and could replace those of a successor"
+
+// discardAfterWrites discards the value, but holds an active role as a failed stop while a write to one of its journals is in flight.
+func (t *turn) discardAfterWrites(abandon bool) {
+	if !t.in.Writing {
+		t.discard(abandon)
+		return
+	}
+	t.Gen++ // the result of a callback that is under way is dropped
+	t.Phase, t.Calling, t.Waits = Stopping, false, 0
+	t.Unstopped = &failedStop{Err: writeInFlight, Calling: abandon, AwaitsWrite: true}
+	t.do(revoke{Gen: t.Gen}, arm{Gen: t.Gen, What: retryDeadline, After: writePoll})
+	t.tell()
+}
+
 func (t *turn) retryStop() {
-	if failed := t.Unstopped; failed != nil && !failed.Calling {
+	switch failed := t.Unstopped; {
+	case failed == nil:
+	case failed.AwaitsWrite:
+		t.discardAfterWrites(failed.Calling)
+	case !failed.Calling:
 		t.Unstopped = &failedStop{Err: failed.Err, Pause: failed.Pause, Calling: true}
 		t.leave(t.Phase)
 	}
@@ -62,5 +87,12 @@ func (t *turn) abandon() {
 	if t.restartsInEpoch() {
 		t.giveUp("it may still act under its epoch")
 	}
-	t.discard(true)
+	t.discardAfterWrites(true)
+}
+
+// endsActiveRole reports whether a step lets a successor of the active role start, here or on another member.
+func endsActiveRole(before, next state) bool {
+	wasActive := before.Role == app.Active && before.Born != 0 && before.Phase != Quiesced
+	hasStopped := before.Phase == Quiescing && (next.Phase == Quiesced || next.Phase == Starting)
+	return wasActive && (hasStopped || next.Born != before.Born)
 }

@@ -26,6 +26,7 @@ type note struct {
 	event    event  // without the bytes of a handover
 	digest   uint32 // of what the step decided
 	from, to Phase
+	writing  bool
 }
 
 // add notes a step. For a new note the oldest one goes into the state before the others. Start makes the controller's very first.
@@ -40,7 +41,7 @@ func (j *journal) add(start func() state, before state, in input, next state, fx
 	}
 	j.notes = append(j.notes, note{
 		after: in.At.Sub(j.began), held: in.Held, event: lean(in.Event),
-		digest: digest(next, fx), from: before.Phase, to: next.Phase,
+		digest: digest(next, fx), from: before.Phase, to: next.Phase, writing: in.Writing,
 	})
 }
 
@@ -53,7 +54,7 @@ func (j *journal) start(start func() state) state {
 }
 
 func (j *journal) input(n note) input {
-	return input{At: j.began.Add(n.after), Held: n.held, Event: n.event}
+	return input{At: j.began.Add(n.after), Held: n.held, Event: n.event, Writing: n.writing}
 }
 
 // tooLarge stands for every handover that is dropped for its size.

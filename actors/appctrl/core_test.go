@@ -132,6 +132,11 @@ func shapeOf(s state) shape {
 // reachable explores every state and notes in found, by "phase event", the phases that may follow other than the same one. What a
 // controller would tell of as undeclared, under any lease, is an error.
 func reachable(t *testing.T, found map[string]map[string]bool, limits Limits, alphabet func(state) []event) {
+	explore(t, found, limits, alphabet, false)
+}
+
+// explore is reachable. If isWriting is true, a write is in flight at each end of an active role, until the controller has waited for it.
+func explore(t *testing.T, found map[string]map[string]bool, limits Limits, alphabet func(state) []event, isWriting bool) {
 	seen := map[shape]bool{}
 	limits.StartTimeout, limits.StopTimeout, limits.MaxRestarts, limits.Within = time.Second, time.Second, 1, time.Hour
 	first := newState("i", &limits, "")
@@ -144,6 +149,12 @@ func reachable(t *testing.T, found map[string]map[string]bool, limits Limits, al
 			for held := lease.Term(0); held <= 2; held++ {
 				in := input{At: time.Unix(0, 0), Held: held, Event: ev}
 				next, _ := step(s, in)
+				if isWriting && endsActiveRole(s, next) && !endsWait(ev) {
+					in.Writing = true
+					if next, _ = step(s, in); endsActiveRole(s, next) || next.Unstopped == nil {
+						t.Fatalf("%v ends the role during a write: %+v", ev, s)
+					}
+				}
 				if next.Phase != s.Phase && (held == 0 || held >= s.Goal.Term) { // a member's terms never decrease
 					if edge, lacks := undeclared(s, in, next); lacks {
 						t.Fatalf("undeclared: %v: %+v, held %d", edge, s, held)
@@ -163,6 +174,12 @@ func reachable(t *testing.T, found map[string]map[string]bool, limits Limits, al
 			}
 		}
 	}
+}
+
+func endsWait(ev event) bool {
+	timer, _ := ev.(expired)
+	_, isRelease := ev.(Release)
+	return isRelease || timer.What == retryDeadline
 }
 
 // changed says whether the lease moved under an active entry: that acts like Lapsed on any event, and the diagram says so
@@ -195,6 +212,7 @@ func TestTheDiagramIsWhatTheMachineDoes(t *testing.T) {
 	reachable(t, found, Limits{Restart: Transient}, ends)
 	reachable(t, found, Limits{Restart: Temporary}, changes)
 	reachable(t, found, Limits{RetryStop: true}, retries(oneEpoch))
+	explore(t, found, Limits{}, retries(oneEpoch), true)
 	reachable(t, found, Limits{RetryStop: true, Restart: Temporary}, retries(changes))
 	for _, from := range slices.Sorted(maps.Keys(found)) {
 		done = append(done, from+" -> "+strings.Join(slices.Sorted(maps.Keys(found[from])), " "))

@@ -23,7 +23,7 @@
 //	quiesced  Shutdown     -> idle stopping
 //	quiesced  exited       -> idle
 //	quiescing Release      -> idle starting
-//	quiescing exited       -> idle starting
+//	quiescing exited       -> idle starting stopping
 //	quiescing expired      -> idle starting stopping
 //	quiescing stopped      -> idle quiesced starting stopping
 //	running   Detach       -> stopping
@@ -32,11 +32,11 @@
 //	running   Shutdown     -> stopping
 //	running   broke        -> stopping
 //	running   configured   -> stopping
-//	running   exited       -> completed failed idle starting
+//	running   exited       -> completed failed idle starting stopping
 //	running   expired      -> completed failed idle starting stopping
 //	running   followed     -> stopping
 //	running   phased       -> stopping
-//	starting  exited       -> completed failed idle
+//	starting  exited       -> completed failed idle stopping
 //	starting  expired      -> completed failed idle stopping
 //	starting  startFailed  -> completed failed idle stopping
 //	starting  started      -> quiescing running stopping
@@ -73,6 +73,9 @@
 // dropped. An application that does not ask Context.Active, such as an OS process, needs Limits.RetryStop: then an active
 // instance stays Quiescing or Stopping until its Stop has succeeded. An active instance that is abandoned does not start
 // again in place: it is Failed, so that its successor has a higher epoch.
+//
+// No active role ends while one of its persistent actors has a write in flight. Its journals are fenced, and it stays Stopping, with a
+// failed stop, until the write has returned or a Release comes.
 //
 // Configure changes the configuration of an instance in whatever phase it is. One that runs is told, if the application is an
 // app.Reconfigurer. If it has to start again for that, a standby does in place, which is no crash; an active one goes on as it is, and its

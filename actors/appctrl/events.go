@@ -14,6 +14,8 @@ type input struct {
 	At    time.Time
 	Held  lease.Term // the lease term held at that moment; zero when none is
 	Event event
+	// Writing is set in a step that would end an active role, if a persistent actor of that role has a write in flight.
+	Writing bool
 }
 
 // An event is something that happened. Gen says to which attempt it belongs; one of an earlier attempt changes nothing.

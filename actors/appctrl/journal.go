@@ -35,6 +35,8 @@ type Input struct {
 	Held   lease.Term      `json:"held"`             // the lease term that was held
 	Before json.RawMessage `json:"before,omitempty"` // the controller's state, in the first entry of its instance
 	Digest uint32          `json:"digest"`           // of what was decided
+
+	Writing bool `json:"writing,omitempty"` // a write to a journal of the role was in flight
 }
 
 // readJournal asks a controller for a copy of its journal.
@@ -68,7 +70,7 @@ func (c copied) entries() []Entry {
 		s, _ = step(s, c.input(n)) // a note does not store the epoch, so the step is taken again
 		entries[i] = Entry{
 			Instance: c.start.Instance, Time: c.began.Add(n.after).UTC(), Event: n.event.String(), From: n.from, To: n.to, Epoch: s.Epoch,
-			Input: Input{Kind: reflect.TypeOf(n.event).Name(), Event: encode(n.event), Held: n.held, Digest: n.digest},
+			Input: Input{Kind: reflect.TypeOf(n.event).Name(), Event: encode(n.event), Held: n.held, Digest: n.digest, Writing: n.writing},
 		}
 	}
 	if len(entries) > 0 {
@@ -110,7 +112,7 @@ func Replay(entries []Entry) error {
 		if err != nil {
 			return fmt.Errorf("%w: entry %d, %v: %w", ErrReplay, i+1, e, err)
 		}
-		next, fx := step(before, input{At: e.Time, Held: e.Input.Held, Event: ev})
+		next, fx := step(before, input{At: e.Time, Held: e.Input.Held, Event: ev, Writing: e.Input.Writing})
 		if before.Phase != e.From || next.Phase != e.To || next.Epoch != e.Epoch || digest(next, fx) != e.Input.Digest {
 			return fmt.Errorf("%w: entry %d, %v: now it leads from %v to %v, epoch %d, and does %v", ErrReplay, i+1, e, before.Phase, next.Phase, next.Epoch, fx)
 		}

@@ -1,157 +1,129 @@
 package appctrl_test
 
 import (
-	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to guard the journals of users' actors
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
-	"github.com/gendac/gendac/actors/plumbing/hangs"
-	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// A journaled worker looks like one that embeds the Mixin of Proto.Actor's persistence.
-type journaled struct{ *workers }
+// slowJournal takes as long for a write as its event says.
+type slowJournal struct{ persistence.ProviderState }
 
-func (journaled) PersistReceive(proto.Message) {}
-func (journaled) Recovering() bool             { return false }
+func (j slowJournal) GetState() persistence.ProviderState { return j }
 
-// fragileBooks returns a supervisor that bears one restart. An end of its clerk restarts its book.
-func fragileBooks(w *workers) *actor.Props {
-	return supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 1, Period: time.Hour, Children: []supervisor.Child{
-		{ID: "0", Props: actor.PropsFromProducer(func() actor.Actor { return journaled{w} }), Shutdown: 2 * time.Second, Start: 20 * time.Second},
-		{ID: "clerk", Props: actor.PropsFromFunc(func(actor.Context) {})},
-	}})
+func (slowJournal) PersistEvent(_ string, _ int, event proto.Message) {
+	time.Sleep(event.(*durationpb.Duration).AsDuration())
 }
 
-func (s *stage) restartBusyBook(books string, busy time.Duration) {
-	s.system.Root.Send(s.system.NewLocalPID(books+"/0"), busy)
-	time.Sleep(time.Millisecond)
-	s.system.Root.Stop(s.system.NewLocalPID(books + "/clerk"))
+// A scribe does deeds, and calls atStart when it has replayed its journal.
+type scribe struct {
+	persistence.Mixin
+	atStart deed
 }
 
-func TestASupervisorThatGivesUpOnANameRaisesAnAlarm(t *testing.T) {
-	escalating := func(child *actor.Props) *actor.Props { return plainParent(child.Configure(process.WithEscalation())) }
-	const id = "tree/0/0"
+func (s *scribe) Receive(ctx actor.Context) {
+	if _, hasReplayed := ctx.Message().(*persistence.ReplayComplete); hasReplayed {
+		s.atStart(ctx)
+	}
+	doer(ctx)
+}
+
+func scribeProps(atStart deed) *actor.Props {
+	journal := slowJournal{persistence.NewInMemoryProvider(1000)}
+	return actor.PropsFromProducer(func() actor.Actor { return &scribe{atStart: atStart} }, actor.WithReceiverMiddleware(persistence.Using(journal)))
+}
+
+// tryWrite waits, writes, and notes how that ends.
+func (s *stage) tryWrite(after, takes time.Duration) deed {
+	return func(ctx actor.Context) {
+		defer func() { s.see(fmt.Sprint(recover())) }()
+		time.Sleep(after)
+		ctx.Actor().(*scribe).PersistReceive(durationpb.New(takes))
+	}
+}
+
+func TestNoWriteIsAcknowledgedAfterTheRoleIsLost(t *testing.T) {
+	lapse := func(s *stage) { s.lease.Lapse() }
 	for name, c := range map[string]struct {
-		parent    func(*actor.Props) *actor.Props
-		staysDown bool
+		after, takes time.Duration
+		lose         func(*stage)
+		want         string
 	}{
-		"supervisor":      {parent: parents["supervisor"]},
-		"plain":           {parent: plainParent, staysDown: true},
-		"with escalation": {parent: escalating},
+		"the lease ends before": {after: 2 * time.Second, lose: lapse, want: "the journal tree is closed to this actor, because its lease has ended"},
+		"the lease ends during": {takes: 2 * time.Second, lose: lapse, want: "the write to the journal tree is uncertain: the lease has ended meanwhile"},
+		"a hang":                {after: 5 * time.Minute, lose: func(*stage) {}, want: "the journal tree is closed to this actor, because it was abandoned"},
+		"nothing is lost":       {after: 2 * time.Second, takes: 2 * time.Second, lose: func(*stage) {}, want: "<nil>"},
 	} {
-		var w workers
-		onTree(t, supervised(c.parent(fragileBooks(&w))), func(t *testing.T, s *stage) {
-			wantAlarm := func(when string, want bool) {
-				down := hangs.DownActors(s.system)
-				if stands := len(down) == 1 && down[0].Instance == "pair/switch" && strings.Contains(down[0].Why, id+"/0 is down"); stands != want || len(down) > 1 {
-					t.Errorf("%s, %s: %v", name, when, down)
-				}
-			}
-			s.tell(s.active(2))
-			s.restartBusyBook(id, 3*time.Minute)
-			time.Sleep(2 * time.Minute)
-			wantAlarm("during the hang", true)
-			time.Sleep(2 * time.Minute)
-			wantAlarm("after the hang", c.staysDown)
-			if isDown := w.living.Load() == 0; isDown != c.staysDown {
-				t.Errorf("%s: %d live", name, w.living.Load())
-			}
-			s.want(t, "starting active e2", "running active e2")
-			s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
-			time.Sleep(time.Second)
-			wantAlarm("after the stop", false)
+		t.Run(name, func(t *testing.T) {
+			onPair(t, app.Actor{Props: scribeProps(func(actor.Context) {})}, func(t *testing.T, s *stage) {
+				s.tell(s.active(2))
+				s.do(2, s.tryWrite(c.after, c.takes))
+				time.Sleep(time.Second)
+				c.lose(s)
+				time.Sleep(10 * time.Minute)
+				s.saw(t, c.want)
+			})
 		})
 	}
 }
 
-func TestATopSupervisorThatGivesUpOnANameLeavesNoAlarmBehind(t *testing.T) {
-	var w workers
-	onTree(t, fragileBooks(&w), func(t *testing.T, s *stage) {
-		s.tell(s.active(2))
-		s.restartBusyBook("tree", time.Minute)
-		time.Sleep(2 * time.Minute)
-		s.tell(appctrl.Goal{Want: appctrl.Absent, Epoch: 2})
-		time.Sleep(time.Second)
-		if down := hangs.DownActors(s.system); len(down) > 0 {
-			t.Errorf("the alarms are %v", down)
+func TestAnAbandonedTreeWritesNothingWithoutItsController(t *testing.T) {
+	on(t, &play{}, func(t *testing.T, s *stage) {
+		_, stop, err := s.startTree(scribeProps(func(actor.Context) {}), app.Start{}, time.Second)
+		if err != nil {
+			t.Fatal(err)
 		}
+		s.system.Root.Send(s.system.NewLocalPID("tree"), s.tryWrite(time.Minute, 0))
+		time.Sleep(time.Second)
+		_, _ = stop()
+		time.Sleep(2 * time.Minute)
+		s.saw(t, "the journal tree is closed to this actor, because it was abandoned")
 	})
 }
 
-// A rooted application spawns a tree on Root, and stops it when it leaves the active role.
-type rooted struct {
-	props     *actor.Props
-	root      *actor.PID
-	dismisses bool
-}
-
-func (r *rooted) Start(ctx *app.Context, s app.Start) (err error) {
-	if s.Role == app.Active {
-		r.root, err = ctx.System().Root.SpawnNamed(r.props, "tree")
-	}
-	return err
-}
-
-func (*rooted) Receive(*app.Context, any) {}
-
-func (r *rooted) Stop(ctx *app.Context) ([]byte, error) { return nil, r.Demote(ctx) }
-
-func (r *rooted) Demote(ctx *app.Context) error {
-	if root := r.root; root != nil {
-		r.root = nil
-		if r.dismisses {
-			defer supervisor.DismissLapses(ctx.System(), root.GetId())
-		}
-		return ctx.System().Root.StopFuture(root).Wait()
-	}
-	return nil
-}
-
-func TestTheAlarmOfATreeEndsWithItsApplication(t *testing.T) {
-	books := func() *actor.Props { return fragileBooks(&workers{}) }
-	endingWithBooks := func() *actor.Props {
-		return actor.PropsFromFunc(func(c actor.Context) {
-			switch c.Message().(type) {
-			case *actor.Started:
-				_, _ = c.SpawnNamed(books(), "0")
-			case *actor.Terminated:
-				c.Stop(c.Self())
+func TestAWriteInFlightHoldsTheRoleHoweverThatEnds(t *testing.T) {
+	const takes = 10 * time.Minute
+	for _, when := range []string{"in its start", "in a message", "confirmed"} {
+		t.Run(when, func(t *testing.T) {
+			var write deed
+			atStart := func(ctx actor.Context) {
+				if when == "in its start" {
+					write(ctx)
+				}
 			}
-		})
-	}
-	for name, c := range map[string]struct {
-		app    func() app.App
-		books  string // "tree/0" if empty
-		isLoud bool   // the application fails, and starts again
-	}{
-		"a root that runs on": {app: func() app.App { return &rooted{props: plainParent(books()), dismisses: true} }},
-		"a root that ends":    {app: func() app.App { return &rooted{props: endingWithBooks(), dismisses: true} }},
-		"a root supervisor":   {app: func() app.App { return &rooted{props: supervised(plainParent(books()))} }, books: "tree/0/0"},
-		"a top that runs on":  {app: app.Props("tree", plainParent(books()))},
-		"a top that ends":     {app: app.Props("tree", endingWithBooks()), isLoud: true},
-	} {
-		for _, next := range []appctrl.Want{appctrl.Absent, appctrl.Standby} {
-			onStage(t, func(*stage) app.App { return c.app() }, func(t *testing.T, s *stage) {
+			onPair(t, app.Actor{Props: scribeProps(atStart)}, func(t *testing.T, s *stage) {
+				write = s.tryWrite(0, takes)
 				s.tell(s.active(2))
-				s.restartBusyBook(cmp.Or(c.books, "tree/0"), 40*time.Second)
-				time.Sleep(2 * time.Minute)
-				if down := hangs.DownActors(s.system); (len(down) == 0) != c.isLoud {
-					t.Errorf("%s: the alarms are %v", name, down)
+				if when != "in its start" {
+					s.do(2, write)
 				}
-				s.tell(appctrl.Goal{Want: next, Epoch: 3})
-				time.Sleep(2 * time.Second)
-				if down, left := hangs.DownActors(s.system), supervisor.Lapses(s.system); len(down)+len(left) > 0 {
-					t.Errorf("%s, %v: the alarms are %v, and the lapses %v", name, next, down, left)
+				isHeld := func() bool {
+					reports := strings.Split(s.reported(), "\n")
+					return strings.Contains(reports[len(reports)-1], "a write to a journal has not returned")
 				}
+				time.Sleep(takes / 2)
+				if all := s.reported(); !isHeld() || strings.Contains(all, "idle") || strings.Contains(all, "failed active") {
+					t.Errorf("during the write:\n%s", all)
+				}
+				if when == "confirmed" {
+					s.tell(appctrl.Release{Epoch: 2})
+				} else {
+					time.Sleep(takes/2 + time.Second)
+				}
+				if isHeld() {
+					t.Errorf("afterwards:\n%s", s.reported())
+				}
+				time.Sleep(takes)
 			})
-		}
+		})
 	}
 }

@@ -69,6 +69,14 @@ func endCalls(role *app.Context) {
 	departure.Of(role).EndCalls(&process.ExitError{Who: door, Reason: errEndedFirst, Taken: true})
 }
 
+// fenceJournals refuses further writes of the role's persistent actors, and reports whether one is in flight.
+func (r *heldRole) fenceJournals() (isWriting bool) {
+	r.departure.Journals.Close()
+	return r.isWriting()
+}
+
+func (r *heldRole) isWriting() bool { return r.departure != nil && r.departure.Journals.IsWriting() }
+
 func (r *heldRole) isTree() bool { return r.departure != nil && r.departure.Tree() != nil }
 
 func (r *heldRole) isDraining() bool {

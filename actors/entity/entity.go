@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -35,8 +34,6 @@ type Entity struct {
 	detached bool   // the slot runs the mailbox no more
 
 	held heldReplies
-
-	needsOwnName atomic.Bool // see isToBeRenamed
 
 	// These belong to the goroutine of the slot.
 	stored     storage.Record
@@ -254,7 +251,7 @@ var errForeignSpawn = errors.New("its Props have a spawn function or a mailbox t
 // spawn makes the actor. It starts when the slot runs its mailbox.
 func (e *Entity) spawn(name string, from *actor.Props) (err error) {
 	u := e.slot.unit
-	if process.IsNameTaken(u.system, name) {
+	if _, isTaken := u.system.ProcessRegistry.GetLocal(name); isTaken {
 		return actor.ErrNameExists
 	}
 	u.starting.Store(name, e)

@@ -10,8 +10,9 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	leaving "github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
-	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
 // This file has what stands between protoactor and the actor of an entity.
@@ -19,7 +20,7 @@ import (
 // entityProps returns the Props that the entities of a unit share, but for the dispatcher.
 func (u *unit) entityProps(props *actor.Props) *actor.Props {
 	return props.Clone(
-		process.WithNameKept(), // before the middleware, so that it costs other actors nothing
+		journal.Guard(&leaving.Of(u.role).Journals), // before the middleware, so that it costs other actors nothing
 		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(u.decorate),
 		process.WithPrimedMailbox(),
 	)
@@ -40,26 +41,14 @@ func (u *unit) adopt(c actor.Context) {
 	e := u.startingAs(c.Self())
 	e.pid, e.actor = c.Self(), c.Actor()
 	e.slot.actor.Store(e.pid)
+	if e.slot.abandoned.Load() { // in its producer
+		journal.Of(e.pid).Close()
+	}
 	e.proc, _ = u.system.ProcessRegistry.GetLocal(e.pid.GetId())
 	_, answerer := e.actor.(process.Answerer)
 	e.plain = !process.KnowsCalls(e.actor)
 	e.wantsCast = !e.plain && !answerer
 	c.Set((*extension)(e))
-}
-
-// refuseName takes a persistent actor that has been refused at or below the entity's substitute name. The entity runs on without a descendant.
-// Once it stops or is abandoned, nobody needs that actor, and a sound successor may have the entity's own name.
-func (e *Entity) refuseName(name string, _ error) {
-	isOwnEnd := name == e.pid.GetId() && e.stopping
-	if !isOwnEnd && !e.slot.abandoned.Load() {
-		e.needsOwnName.Store(true)
-		supervisor.ReportLapse(e.slot.unit.system, e.pid, name, e.slot.name())
-	}
-}
-
-// isToBeRenamed reports whether the entity lacks a persistent descendant, which it would have after a start under its own name.
-func (e *Entity) isToBeRenamed() bool {
-	return e.needsOwnName.Load() && !process.IsNameTaken(e.slot.unit.system, e.slot.name())
 }
 
 // A dispatcher gives the mailbox of an entity to the goroutine of its slot.
@@ -114,8 +103,6 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 		e.ending(next, c, envelope)
 		return
 	case *actor.Stopped:
-		// The next message starts the entity again, perhaps on another member.
-		supervisor.DismissLapses(c.ActorSystem(), e.pid.GetId())
 		if !e.plain { // its last callback has run, and the next message tells its callers that it has ended
 			e.end()
 		}

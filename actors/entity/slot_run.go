@@ -114,7 +114,7 @@ func (s *slot) choose() task {
 	e := s.live
 	what, i := turn.Next(turn.Key{
 		Live: e != nil, Busy: s.posted != nil || (e != nil && e.isEnding()), Abandoned: s.abandoned.Load(), Leaving: s.leaving.Load(),
-		Evicted: s.evicted, Unsettled: s.dirty, HasMail: s.hasMail(), HasBatch: s.batch != nil, Misnamed: e != nil && e.isToBeRenamed(),
+		Evicted: s.evicted, Unsettled: s.dirty, HasMail: s.hasMail(), HasBatch: s.batch != nil,
 	}, s.open, s.queue)
 	s.dirty = s.dirty && what != turn.Resettle
 	s.evicted = s.evicted && e != nil && what != turn.StopActor

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -195,7 +196,8 @@ func (s *slot) spawn() *refusal {
 	name := s.name()
 	err = e.spawn(name, u.props)
 	for n := 2; errors.Is(err, actor.ErrNameExists); n++ { // an abandoned actor has the name
-		err = e.spawn(name+"#"+strconv.Itoa(n), u.props.Clone(process.WithSubstituteName(name, e.refuseName)))
+		substitute := name + "#" + strconv.Itoa(n)
+		err = e.spawn(substitute, u.props.Clone(journal.StandIn(substitute, name)))
 	}
 	if err != nil {
 		e.detach()

@@ -104,6 +104,7 @@ func (u *unit) claim(copies int, move moving.Stored) {
 		u.local.monitor.ForgetReply()
 		u.attempts.Flush(u.role)
 	}
+	stuck = u.addWriting(stuck, isOthers)
 	for told := false; ; {
 		var err error
 		if stuck, err = u.holdStuck(stuck); err == nil {
@@ -142,8 +143,8 @@ func (u *unit) takeKeys(copies int) {
 	u.local.scanner.Poke()
 }
 
-// holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout. It returns
-// the keys that it has yet to hold.
+// holdStuck keeps each key whose actor was abandoned from its next unit, until that actor has ended or has had Config.Timeout, and has no
+// write to a journal in flight. It returns the keys that it has yet to hold.
 func (u *unit) holdStuck(stuck []*slot) ([]*slot, error) {
 	for ; len(stuck) > 0; stuck = stuck[1:] {
 		s := stuck[0]
@@ -163,9 +164,10 @@ func (u *unit) holdStuck(stuck []*slot) ([]*slot, error) {
 }
 
 func (u *unit) mustHold(s *slot) bool {
+	isWriting := slices.Contains(u.writingKeys(), s.key)
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return !s.closed && u.clock()-s.leftAt < u.Timeout
+	return isWriting || (!s.closed && u.clock()-s.leftAt < u.Timeout)
 }
 
 // vacate returns the abandoned slots of some keys when those keys have no other slots, or false when ctx ends. A key gets a new slot

@@ -7,7 +7,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
-	"github.com/gendac/gendac/behaviours/supervisor"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
 // No message has a timer of its own. One goroutine of each unit looks at the slots that are busy, when the first of them can be overdue.
@@ -94,8 +94,8 @@ type abandonment struct {
 func (u *unit) abandon(s *slot) abandonment {
 	a := abandonment{slot: s, open: slices.Clone(s.open), wasStopping: s.stopping}
 	s.abandoned.Store(true)
-	if pid := s.actor.Load(); pid != nil { // a successor reports its own lapses
-		supervisor.DismissLapses(u.system, pid.GetId())
+	if pid := s.actor.Load(); pid != nil {
+		journal.Of(pid).Close()
 	}
 	u.member.stick(s)
 	u.remove(s)

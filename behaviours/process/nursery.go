@@ -6,6 +6,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
 // A Nursery spawns children of one actor from one Props, for supervisors. A child costs no monitor and no message: its
@@ -21,7 +22,7 @@ type Nursery struct {
 // NewNursery prepares props for many spawns.
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
-	n.props = props.Clone(WithNameKept(), actor.WithOnInit(n.receive), asChild)
+	n.props = props.Clone(journal.Guard(nil), actor.WithOnInit(n.receive), asChild)
 	return n
 }
 
@@ -32,24 +33,6 @@ func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProduce
 // WithPrimedMailbox lets a plain actor take messages while it is being spawned; they follow *actor.Started. Without it, their sender panics.
 // It comes after the option that chooses the mailbox. StartWait, SpawnMonitor and a Nursery add it themselves.
 func WithPrimedMailbox() actor.PropsOption { return hostapi.PrimeMailbox }
-
-// WithSubstituteName is for an actor that is spawned under another name than its own; programs have no use for it. An actor of Proto.Actor's
-// persistence then panics if its journal depends on that name, also among the named descendants. It first calls refused, which may be nil,
-// with its name.
-func WithSubstituteName(own string, refused func(name string, why error)) actor.PropsOption {
-	why := "an abandoned actor or another group has the name " + own + " on this member"
-	return hostapi.Substitute{Lasting: func(string) string { return own }, Why: why, Refused: refused}.CheckJournals
-}
-
-// WithNameKept lets an actor of Proto.Actor's persistence count for IsNameTaken until it has handled *actor.Stopped, where it may still write.
-// Proto.Actor frees the name before that, and never after a panic during the stop; such a panic is only logged. The option comes after
-// the receiver middleware. A Nursery adds it; programs have no use for it.
-func WithNameKept() actor.PropsOption { return hostapi.NoteClosing }
-
-// IsNameTaken reports whether a local actor has a name, or keeps it by WithNameKept. Programs have no use for it.
-func IsNameTaken(system *actor.ActorSystem, name string) bool {
-	return hostapi.BearerOf(system, name) != nil
-}
 
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
@@ -63,13 +46,13 @@ func (n *Nursery) receive(child actor.Context) {
 
 // Spawn spawns a child of the calling actor; an empty name means a fresh one. begun is called once, in the child's turn,
 // when the child has started (see Machine.Ready); it must not block. It is not called if the child ends before, nor for a
-// plain actor. If the producer panics or IsNameTaken, Spawn returns an error.
+// plain actor. If the producer panics or the name is taken, Spawn returns an error.
 //
 // A router of protoactor is one child with its workers: it answers a Touch when all have, and ends when it gives up on one.
 func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, err error) {
 	if name == "" {
 		name = hostapi.NextID(ctx.ActorSystem())
-	} else if IsNameTaken(ctx.ActorSystem(), ctx.Self().GetId()+"/"+name) {
+	} else if _, isTaken := ctx.ActorSystem().ProcessRegistry.GetLocal(ctx.Self().GetId() + "/" + name); isTaken { // before the producer runs
 		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, actor.ErrNameExists)
 	}
 	defer func() {
@@ -121,8 +104,10 @@ func (c Child) Ended() (reason error, started bool) {
 
 // Abandon gives up on a child of the calling actor that does not end. Its monitors and links report that it ended with
 // ErrKilled, and its registered names are free. The child keeps its PID and may run on; its stop waits in its mailbox.
+// If a Nursery has spawned it, the persistent actors at and below it panic at their next write.
 // The calling actor can end without waiting for it, and may still receive a late *actor.Terminated.
 func Abandon(ctx actor.Context, child *actor.PID) {
+	journal.Of(child).Close()
 	registry := ctx.ActorSystem().ProcessRegistry
 	if proc, ok := registry.Get(child); ok {
 		planeOf(ctx.ActorSystem()).fire(proc, ErrKilled)

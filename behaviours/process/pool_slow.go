@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
 // slowEnd is the time for which protoactor's Stop and Poison wait for a router.
@@ -52,5 +54,8 @@ func (p *pool) abandon() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.isAbandoned = true
+	for worker := range p.workers {
+		journal.Of(worker).Close()
+	}
 	p.plane.slowPools.Delete(p)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -69,14 +68,8 @@ type shell struct {
 	timers map[uint64]func() // by gen
 	left   *record           // the last one that ended, for what is told about it
 
-	persistent   sync.Map             // the IDs of the children that have a persistent actor in their tree; written in that tree's turns
-	nameWaits    map[uint64]*nameWait // by gen
-	lapses       *lapseTable
-	removals     map[process.From]string // the names of the children that unanswered commands terminate or delete
-	line         lineage
-	bornAt       time.Time
-	hasStarted   bool
-	isToldToStop bool
+	// hasPersistent is true once an instance of a SimpleOneForOne has had a persistent actor in its tree; written in that tree's turns.
+	hasPersistent atomic.Bool
 }
 
 // record is one incarnation of a child.
@@ -86,27 +79,19 @@ type record struct {
 	crew  *crew // nil in a supervisor that knows its children by ID
 	count tally
 	told  bool // to stop
-	isUp  bool // the supervisor has heard that it has begun
 
-	props       *actor.Props // of a child with an ID, and what was prepared from them
-	nursery     *process.Nursery
-	refused     atomic.Pointer[spawn] // set once a persistent actor of its tree has been refused
-	isForgotten atomic.Bool           // the incarnation has ended, or is abandoned
+	props   *actor.Props // of a child with an ID, and what was prepared from them
+	nursery *process.Nursery
 }
 
 func newShell(ctx actor.Context, spec Spec) *shell {
 	h := &shell{
-		spec:      spec,
-		core:      newCore(spec),
-		current:   newTable[record](),
-		byPID:     make(map[*actor.PID]*record),
-		lots:      make(map[uint64]*crew),
-		nameWaits: make(map[uint64]*nameWait),
-		timers:    make(map[uint64]func()),
-		lapses:    lapseTableOf(ctx.ActorSystem()),
-		removals:  make(map[process.From]string),
-		line:      lineageOf(ctx),
-		bornAt:    time.Now(),
+		spec:    spec,
+		core:    newCore(spec),
+		current: newTable[record](),
+		byPID:   make(map[*actor.PID]*record),
+		lots:    make(map[uint64]*crew),
+		timers:  make(map[uint64]func()),
 	}
 	if spec.Strategy == SimpleOneForOne && spec.Children[0].Props != nil {
 		h.nursery = h.instanceNursery(ctx, spec.Children[0].Props)
@@ -116,23 +101,16 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 
 func (h *shell) machine() process.Machine[core, event, effect] {
 	return process.Machine[core, event, effect]{
-		State: h.core,
-		Step: func(c core, ev event) (core, []effect) {
-			fx := c.step(ev)
-			h.hasStarted = h.hasStarted || c.ready()
-			return c, fx
-		},
+		State:   h.core,
+		Step:    func(c core, ev event) (core, []effect) { return c, c.step(ev) },
 		Lift:    h.lift,
 		Perform: h.perform,
 		Futures: true,
 		Ready:   h.core.ready,
-		Stop: func(actor.Context) (event, bool) {
-			h.isToldToStop = true
-			return halt{process.ErrShutdown}, true
-		},
-		Failed: func(ctx actor.Context, pid *actor.PID, reason error) (event, bool) {
+		Stop:    func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
+		Failed: func(_ actor.Context, pid *actor.PID, reason error) (event, bool) {
 			rec, ok := h.byPID[pid]
-			if !ok || h.startsAnew(ctx, rec) {
+			if !ok {
 				return nil, false
 			}
 			return failed{rec.of, rec.count.begun(), reason, time.Now(), pid.GetId()}, true
@@ -147,22 +125,12 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
 		return boot{}, true
-	case *nameWait:
-		return h.lookForName(ctx, msg)
-	case misnamed:
-		return h.failMisnamed(ctx, msg)
-	case began:
-		rec := h.current.get(msg.gen)
-		if rec != nil {
-			rec.isUp = true
-		}
-		return stamped(msg), h.nameWaits[msg.gen] == nil // otherwise it is the word of an incarnation that was misnamed
 	case event: // from a timer, or from a child's own turn
 		return stamped(msg), true
 	case *actor.Touched: // a plain actor's word that it has started
 		return h.touched(msg.GetWho())
 	case *actor.Terminated:
-		return h.terminated(ctx, msg.GetWho())
+		return h.terminated(msg.GetWho())
 	case *process.Request:
 		return h.request(ctx, msg)
 	}
@@ -194,13 +162,12 @@ func (h *shell) touched(pid *actor.PID) (event, bool) {
 		return nil, false
 	}
 	rec.begin()
-	rec.isUp = true
 	return began{rec.of, time.Now()}, rec.crew == nil
 }
 
-func (h *shell) terminated(ctx actor.Context, pid *actor.PID) (event, bool) {
+func (h *shell) terminated(pid *actor.PID) (event, bool) {
 	rec, ok := h.byPID[pid]
-	if !ok || h.startsAnew(ctx, rec) {
+	if !ok {
 		return nil, false
 	}
 	h.forget(rec)
@@ -212,9 +179,7 @@ func (h *shell) forget(rec *record) {
 	delete(h.byPID, rec.child.PID)
 	h.current.remove(rec.gen)
 	rec.lose()
-	rec.isForgotten.Store(true)
 	h.left = rec
-	h.lapses.noteParent(rec.child.PID.GetId(), h.line)
 }
 
 func (h *shell) perform(ctx actor.Context, f effect) {
@@ -230,10 +195,6 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 			h.stop(ctx, gen)
 		}
 	case abandon:
-		if w := h.nameWaits[f.gen]; w != nil {
-			delete(h.nameWaits, f.gen)
-			w.rec.lose()
-		}
 		if rec := h.current.get(f.gen); rec != nil {
 			h.forget(rec)
 			process.Abandon(ctx, rec.child.PID)
@@ -259,7 +220,6 @@ func (h *shell) perform(ctx actor.Context, f effect) {
 	case tell:
 		h.publish(ctx, f.notice, h.pidOf(f.gen))
 	case exit:
-		h.noteEnd(ctx)
 		process.Exit(ctx, f.reason)
 	}
 }
@@ -290,9 +250,6 @@ func (h *shell) bear(ctx actor.Context, rec *record, nursery *process.Nursery, n
 
 // stop tells an incarnation to stop. If there is none, word that its spawn failed is on the way.
 func (h *shell) stop(ctx actor.Context, gen uint64) {
-	if w := h.nameWaits[gen]; w != nil {
-		w.isCancelled = true
-	}
 	if rec := h.current.get(gen); rec != nil {
 		rec.told = true
 		ctx.Stop(rec.child.PID)
@@ -317,9 +274,6 @@ func (h *shell) pidOf(gen uint64) *actor.PID {
 }
 
 func (h *shell) publish(ctx actor.Context, n Notice, pid *actor.PID) {
-	if n.What == Started {
-		h.lapses.noteStart(pid.GetId())
-	}
 	if h.spec.Report != nil {
 		h.spec.Report(n)
 	}

@@ -114,18 +114,15 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 		return cmd, true
 	case terminateChild:
 		cmd.asker = ask
-		h.removals[req.From] = ctx.Self().GetId() + "/" + cmd.id
 		return cmd, true
 	case deleteChild:
 		cmd.asker = ask
-		h.removals[req.From] = ctx.Self().GetId() + "/" + cmd.id
 		return cmd, true
 	case launch:
 		cmd.asker, cmd.at = ask, time.Now()
 		return cmd, true
 	case terminatePID:
 		cmd.asker = ask
-		h.removals[req.From] = cmd.text
 		h.identify(ctx, &cmd)
 		return cmd, true
 	case asked:
@@ -140,12 +137,6 @@ func (h *shell) request(ctx actor.Context, req *process.Request) (event, bool) {
 }
 
 func (h *shell) answer(f answer) {
-	if name, isRemoval := h.removals[f.ask]; isRemoval {
-		delete(h.removals, f.ask)
-		if f.err == nil || errors.Is(f.err, ErrNotFound) { // a Temporary child is forgotten at its end
-			h.lapses.dismissChild(h.line.name(), name)
-		}
-	}
 	var refused *CommandError
 	if errors.As(f.err, &refused) {
 		refused.PID = h.pidOf(f.child.gen)
@@ -179,11 +170,6 @@ func (h *shell) identify(ctx actor.Context, cmd *terminatePID) {
 	if pid != nil && pid.GetAddress() == ctx.Self().GetAddress() {
 		cmd.known = pid.GetId()
 		_, cmd.alive = ctx.ActorSystem().ProcessRegistry.Get(pid)
-		for gen, w := range h.nameWaits {
-			if cmd.known == ctx.Self().GetId()+"/"+w.name {
-				cmd.gen = gen
-			}
-		}
 	}
 }
 

@@ -67,18 +67,17 @@ const (
 // child is one child. Gen names its present or last incarnation and is unique within the supervisor.
 type child struct {
 	Child
-	name     string // the actor's; another one after an abandonment
-	phase    Phase
-	gen      uint64
-	starts   uint64 // incarnations so far
-	reason   error  // given before the end
-	late     bool   // stopped because it did not start in time
-	doomed   bool   // to be stopped for a sibling's sake, in its turn
-	fate     fate
-	held     uint64    // Waiting until this hold is over
-	retry    bool      // Waiting for its turn to be tried again
-	dying    bool      // Stopping by itself after a panic, which has been dealt with
-	lastWait time.Time // when a start has last waited for its name in vain
+	name   string // the actor's; another one after an abandonment
+	phase  Phase
+	gen    uint64
+	starts uint64 // incarnations so far
+	reason error  // given before the end
+	late   bool   // stopped because it did not start in time
+	doomed bool   // to be stopped for a sibling's sake, in its turn
+	fate   fate
+	held   uint64 // Waiting until this hold is over
+	retry  bool   // Waiting for its turn to be tried again
+	dying  bool   // Stopping by itself after a panic, which has been dealt with
 
 	added    bool           // by a StartChild that has not succeeded yet
 	starters []process.From // wait for it to start
@@ -313,7 +312,7 @@ func (s *state) refuse(c *child, reason error) []effect {
 
 // restart starts a child again, together with the siblings that the strategy names, unless there were too many restarts.
 func (s *state) restart(c *child, reason error, at time.Time) []effect {
-	n, ok := s.window.addUnlessWaited(c.retry, reason, at, &c.lastWait)
+	n, ok := s.window.add(at)
 	if !ok {
 		if c.retry {
 			c.phase = Gone

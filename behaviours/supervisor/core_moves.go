@@ -188,19 +188,6 @@ type window struct {
 	times  []time.Time
 }
 
-// errNameHeld is in the reason of a start that has waited for the name of a persistent actor in vain.
-var errNameHeld = errors.New("a persistent actor needs the name")
-
-// addUnlessWaited is add, but does not count a retry of a start that has waited for a name in vain. That is no fault of the child, and must
-// not use up its siblings' restarts. A failure that follows the child's lastWait too closely has not waited, but only repeats the error.
-func (w *window) addUnlessWaited(isRetry bool, reason error, at time.Time, lastWait *time.Time) (n int, ok bool) {
-	if !isRetry || !errors.Is(reason, errNameHeld) || at.Sub(*lastWait) < maxNameWait/2 {
-		return w.add(at)
-	}
-	*lastWait = at
-	return 1, true
-}
-
 // add counts a restart at a time and returns how many there are in the period that ends then, unless they are too many.
 func (w *window) add(at time.Time) (n int, ok bool) {
 	w.times = slices.DeleteFunc(w.times, func(t time.Time) bool { return at.Sub(t) >= w.period })

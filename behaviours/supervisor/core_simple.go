@@ -14,13 +14,12 @@ type instance struct {
 	starts   uint64
 	lot      *lot // that it was started in, until that has landed
 	late     bool
-	dying    bool      // Stopping by itself after a panic, which has been dealt with
-	revive   bool      // while dying: to be started again when it is gone, and its hold is over
-	over     bool      // Stopping, and not to be started again
-	again    bool      // restarted: a failed start is tried again
-	known    string    // while it is restarted: the PID of its last incarnation that had started
-	hold     uint64    // the back-off before it is started again, which may begin while it is dying; zero for none
-	lastWait time.Time // when a start has last waited for its name in vain
+	dying    bool   // Stopping by itself after a panic, which has been dealt with
+	revive   bool   // while dying: to be started again when it is gone, and its hold is over
+	over     bool   // Stopping, and not to be started again
+	again    bool   // restarted: a failed start is tried again
+	known    string // while it is restarted: the PID of its last incarnation that had started
+	hold     uint64 // the back-off before it is started again, which may begin while it is dying; zero for none
 	reason   error
 	stoppers []process.From
 }
@@ -247,7 +246,7 @@ func (p *pool) ended(in *instance, started bool, reason error, at time.Time) (fx
 	case !begun && isIgnore(reason), !begun && !retry, in.late && !in.again:
 		return fx
 	case retry, p.template().Restart.again(process.EndingOf(reason)):
-		return append(fx, p.restart(in, reason, at, retry)...)
+		return append(fx, p.restart(in, reason, at)...)
 	default:
 		return append(fx, p.concluded(reason)...)
 	}
@@ -273,9 +272,9 @@ func (p *pool) leaveLot(in *instance, begun bool, reason error) {
 	}
 }
 
-func (p *pool) restart(in *instance, reason error, at time.Time, isRetry bool) []effect {
+func (p *pool) restart(in *instance, reason error, at time.Time) []effect {
 	id := p.template().ID
-	n, ok := p.window.addUnlessWaited(isRetry, reason, at, &in.lastWait)
+	n, ok := p.window.add(at)
 	if !ok {
 		return p.giveUp(&IntensityError{ID: id, MaxRestarts: p.spec.MaxRestarts, Period: p.spec.Period, Reason: reason})
 	}

@@ -24,7 +24,7 @@ func (p *pool) failed(in *instance, ev failed) []effect {
 		fx = append(fx, arm{who, Stopping, after})
 	}
 	if p.template().Restart.again(process.EndingOf(ev.reason)) {
-		return append(fx, p.restart(in, ev.reason, ev.at, false)...)
+		return append(fx, p.restart(in, ev.reason, ev.at)...)
 	}
 	p.markOver(in)
 	return append(fx, p.concluded(ev.reason)...)

@@ -33,8 +33,7 @@
 //
 // Not promised: Go cannot kill. If a child does not return from its callback, the supervisor abandons it at its deadline:
 // monitors report that it ended with process.ErrKilled, and its registered names are free. The child may still run and
-// keeps its PID; its successor gets another one. The supervisor can end without it. An actor of Proto.Actor's persistence
-// needs its name, so its start waits for the abandoned one to end. After 25 s of that, the start has failed; the next try does not count
-// towards MaxRestarts.
-// Once a SimpleOneForOne has had such an actor, its instances keep their PIDs in a restart.
+// keeps its PID; its successor gets another one. The supervisor can end without it. A persistent actor at or below an abandoned child
+// panics at its next write, and its successor has the same journal. Once a SimpleOneForOne has had a persistent actor, its instances keep
+// their PIDs in a restart, unless they were abandoned.
 package supervisor

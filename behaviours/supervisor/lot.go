@@ -4,6 +4,7 @@ import (
 	"errors"
 	"log/slog"
 	"path"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -66,43 +67,28 @@ func (h *shell) spawnLot(ctx actor.Context, f spawnLot) {
 	h.lots[f.lot] = c
 	c.left.Store(int64(len(f.args)) + 1)
 	name := ""
-	if f.formerPID != "" && h.isPersistent(h.spec.Children[0].ID) { // the journal is under that name
-		name = path.Base(f.formerPID)
+	if f.formerPID != "" && h.hasPersistent.Load() { // the journal is under the first name of the instance
+		name, _, _ = strings.Cut(path.Base(f.formerPID), "~")
 	}
 	records := make([]record, len(f.args))
 	for i, arg := range f.args {
 		rec := &records[i]
 		rec.of, rec.crew = of{h.spec.Children[0].ID, f.first + uint64(i)}, c
-		switch err := h.bearInstance(ctx, rec, name, arg); {
-		case err == nil:
-			c.pids[i] = rec.child.PID
-		case name != "" && errors.Is(err, actor.ErrNameExists):
-			h.awaitName(ctx, h.waitOfInstance(rec, name, arg))
-		default:
+		if err := h.bearInstance(ctx, rec, name, arg); err != nil {
 			ctx.Send(self, unspawned{rec.of, err, time.Now()}) // before the lot can land
 			rec.lose()
 		}
+		c.pids[i] = rec.child.PID
 	}
 	c.settled()
-}
-
-// waitOfInstance is for an instance that is restarted, and so is alone in its lot.
-func (h *shell) waitOfInstance(rec *record, name string, arg any) *nameWait {
-	return &nameWait{rec: rec, name: name, spawn: func(ctx actor.Context) error {
-		rec.crew.left.Add(1)
-		defer rec.crew.settled()
-		err := h.bearInstance(ctx, rec, name, arg)
-		rec.crew.pids[0] = rec.child.PID
-		return err
-	}}
 }
 
 // instanceNursery prepares the Props of instances. A persistent one gets only a warning, because its provider may have keys of its own, and
 // its journal may be meant to end with it.
 func (h *shell) instanceNursery(ctx actor.Context, props *actor.Props) *process.Nursery {
 	log, self, template := ctx.Logger(), ctx.Self().GetId(), h.spec.Children[0].ID
-	note := func(actor.Actor) {
-		if _, isKnown := h.persistent.LoadOrStore(template, true); !isKnown {
+	note := func() {
+		if !h.hasPersistent.Swap(true) {
 			log.Warn("each StartOne makes a new name, so a journal that goes by the actor's name is lost in a move: "+
 				"key it by the argument, or use StartChild with an ID", slog.String("supervisor", self), slog.String("child", template))
 		}
@@ -111,16 +97,22 @@ func (h *shell) instanceNursery(ctx actor.Context, props *actor.Props) *process.
 }
 
 func (h *shell) bearInstance(ctx actor.Context, rec *record, name string, arg any) (err error) {
-	nursery := h.nursery
+	defer func() {
+		if v := recover(); v != nil { // Make has panicked
+			err = &process.PanicError{Value: v}
+		}
+	}()
+	props, nursery := h.spec.Children[0].Props, h.nursery
 	if nursery == nil {
-		defer func() {
-			if v := recover(); v != nil {
-				err = &process.PanicError{Value: v}
-			}
-		}()
-		nursery = h.instanceNursery(ctx, h.spec.Children[0].Make(arg))
+		props = h.spec.Children[0].Make(arg)
+		nursery = h.instanceNursery(ctx, props)
 	}
-	return h.bear(ctx, rec, nursery, name, rec.begin)
+	err = h.bear(ctx, rec, nursery, name, rec.begin)
+	if name != "" && errors.Is(err, actor.ErrNameExists) {
+		substitute := substituteFor(ctx, name)
+		err = h.bear(ctx, rec, h.instanceNursery(ctx, standingIn(ctx, props, substitute, name)), substitute, rec.begin)
+	}
+	return err
 }
 
 // muster says who of a lot has neither begun nor ended, and gives them up: who begins from now on is too late.
@@ -132,9 +124,6 @@ func (h *shell) muster(lot uint64) mustered {
 	}
 	for i := range c.pids {
 		rec := h.current.get(c.first + uint64(i))
-		if w := h.nameWaits[c.first+uint64(i)]; w != nil {
-			rec = w.rec
-		}
 		if rec != nil && rec.count.v.CompareAndSwap(0, tallyLost) { // unless it has begun by now
 			c.lost.Store(true)
 			m.absent = append(m.absent, rec.gen)

@@ -2,8 +2,7 @@ package supervisor_test
 
 import (
 	"fmt"
-	"runtime"
-	"slices"
+	"path"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -11,17 +10,76 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to guard the journals of users' actors
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
 
-// A journaled actor looks like one that embeds the Mixin of Proto.Actor's persistence.
-type journaled struct{ actor.ReceiveFunc }
+// A journaled actor writes an event for each entry, and another at Stopping.
+type journaled struct {
+	persistence.Mixin
+	store *store
+}
 
-func (journaled) PersistReceive(proto.Message) {}
-func (journaled) Recovering() bool             { return false }
+// An entry is written after a wait, and its write takes a time.
+type entry struct{ after, takes time.Duration }
+
+func (j *journaled) Receive(c actor.Context) {
+	switch msg := c.Message().(type) {
+	case *persistence.ReplayComplete:
+		j.store.note("replayed", j.Name())
+		j.store.latest.Store(c.Self())
+	case entry:
+		time.Sleep(msg.after)
+		j.PersistReceive(durationpb.New(msg.takes))
+	case *actor.Stopping:
+		j.PersistReceive(durationpb.New(0))
+	}
+}
+
+// A store notes the replays and writes, with their times.
+type store struct {
+	persistence.ProviderState
+	began  time.Time
+	latest atomic.Pointer[actor.PID] // the latest actor that has replayed
+
+	mu    sync.Mutex
+	notes []string
+}
+
+func newStore() *store {
+	return &store{ProviderState: persistence.NewInMemoryProvider(100), began: time.Now()}
+}
+
+func (s *store) GetState() persistence.ProviderState { return s }
+
+func (s *store) GetSnapshot(string) (any, int, bool) { return nil, 0, false }
+
+func (s *store) GetEvents(string, int, int, func(any)) {}
+
+func (s *store) PersistEvent(name string, _ int, event proto.Message) {
+	time.Sleep(event.(*durationpb.Duration).AsDuration())
+	s.note("stored", name)
+}
+
+func (s *store) note(what, journal string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.notes = append(s.notes, fmt.Sprint(time.Since(s.began).Truncate(time.Second), " ", what, " ", journal))
+}
+
+func (s *store) noted() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return strings.Join(s.notes, ", ")
+}
+
+func (s *store) book() *actor.Props {
+	return actor.PropsFromProducer(func() actor.Actor { return &journaled{store: s} }, actor.WithReceiverMiddleware(persistence.Using(s)))
+}
 
 func itself(book *actor.Props) *actor.Props { return book }
 
@@ -33,198 +91,154 @@ func belowPlain(book *actor.Props) *actor.Props {
 	})
 }
 
-func TestAPersistentInstanceKeepsItsNameInARestart(t *testing.T) {
+func TestAPersistentInstanceKeepsItsJournalInARestart(t *testing.T) {
 	for _, tree := range []func(*actor.Props) *actor.Props{itself, belowPlain} {
-		var started chan string
-		props := tree(actor.PropsFromProducer(func() actor.Actor {
-			return journaled{func(c actor.Context) {
-				if _, starts := c.Message().(*actor.Started); starts {
-					started <- c.Self().GetId()
-				}
-			}}
-		}))
-		for _, template := range []supervisor.Child{{ID: "x", Props: props}, {ID: "x", Make: func(any) *actor.Props { return props }}} {
+		for _, isMade := range []bool{false, true} {
 			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-				started = make(chan string, 1)
+				s := newStore()
+				template := supervisor.Child{ID: "x", Props: tree(s.book())}
+				if isMade {
+					template = supervisor.Child{ID: "x", Make: func(any) *actor.Props { return tree(s.book()) }}
+				}
 				top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
 				pid, err := supervisor.StartOne(t.Context(), system, top, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
-				first := <-started
+				actorstest.Sleep(time.Minute)
+				first := s.latest.Load().GetId()
 				for range 2 {
-					actorstest.Sleep(time.Minute)
 					system.Root.Stop(system.NewLocalPID(pid.GetId()))
-					if next := <-started; next != first {
-						t.Fatalf("%s was restarted as %s", first, next)
+					if actorstest.Sleep(time.Minute); s.latest.Load().GetId() != first {
+						t.Fatalf("%s was restarted as %s", first, s.latest.Load().GetId())
 					}
 				}
-				if err := supervisor.TerminatePID(t.Context(), system, top, pid); err != nil {
-					t.Error(err)
+				if err := supervisor.TerminatePID(t.Context(), system, top, pid); err != nil || strings.Count(s.noted(), "replayed") != 3 {
+					t.Errorf("%v, after %s", err, s.noted())
 				}
 			})
 		}
 	}
 }
 
-func TestAPersistentInstanceWaitsForItsName(t *testing.T) {
-	for name, c := range map[string]struct {
-		busy, start, shutdown, stopsAfter time.Duration
-		restarts                          int
-		starts                            int
-		ends                              bool
-	}{
-		"slow":                     {busy: 7 * time.Second, starts: 2},
-		"slower than a start":      {busy: 9 * time.Second, start: 3 * time.Second, starts: 2},
-		"hung":                     {busy: 5 * time.Minute, starts: 1},
-		"hung for two tries":       {busy: 50 * time.Second, starts: 2, restarts: 1},
-		"hung, with a short start": {busy: 5 * time.Minute, start: time.Second, starts: 1, ends: true},
-		"stopped meanwhile":        {busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, starts: 1, ends: true},
-		"killed meanwhile": {
-			busy: 5 * time.Minute, stopsAfter: 6 * time.Second, start: supervisor.Infinity, shutdown: supervisor.BrutalKill, starts: 1, ends: true,
-		},
-	} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			started := make(chan string, 10)
-			book := actor.PropsFromProducer(func() actor.Actor {
-				return journaled{func(ctx actor.Context) {
-					switch msg := ctx.Message().(type) {
-					case *actor.Started:
-						started <- ctx.Self().GetId()
-					case time.Duration:
-						time.Sleep(msg)
-					}
-				}}
-			})
-			session := actor.PropsFromFunc(func(ctx actor.Context) {
-				switch ctx.Message().(type) {
-				case *actor.Started:
-					_, _ = ctx.SpawnNamed(book, "book")
-				case string:
-					panic("a bad request")
-				}
-			})
-			template := supervisor.Child{ID: "x", Props: session, Start: c.start, Shutdown: c.shutdown}
-			spec := supervisor.Spec{Strategy: supervisor.SimpleOneForOne, MaxRestarts: 3, Children: []supervisor.Child{template}}
-			if c.restarts > 0 {
-				spec.MaxRestarts, spec.Period = c.restarts, time.Hour
-			}
-			var ups atomic.Int64
-			spec.Report = func(n supervisor.Notice) {
-				if n.What == supervisor.Started {
-					ups.Add(1)
-				}
-			}
-			top := system.Root.Spawn(supervisor.Props(spec))
-			pid, err := supervisor.StartOne(t.Context(), system, top, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			id := pid.GetId() + "/book"
-			system.Root.Send(system.NewLocalPID(id), c.busy)
-			actorstest.Sleep(time.Millisecond)
-			system.Root.Send(pid, "panic")
-			if c.stopsAfter > 0 {
-				time.AfterFunc(c.stopsAfter, func() { system.Root.Stop(top) })
-			}
+// The book hangs below its instance, twice. The third restart finds the first name free.
+func TestAnInstanceThatWasAbandonedLeavesItsJournalToItsSuccessor(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		s := newStore()
+		spec := supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{{ID: "x", Props: fragileAbove(s.book())}}}
+		top, _ := supervisor.StartWait(t.Context(), system.Root, spec, "top")
+		first, _ := supervisor.StartOne(t.Context(), system, top, nil)
+		for _, busy := range []time.Duration{90 * time.Second, 30 * time.Second, 0} {
 			actorstest.Sleep(time.Minute)
-			if _, runs := system.ProcessRegistry.GetLocal(top.GetId()); runs == c.ends || len(started) != c.starts {
-				t.Errorf("%s: %d starts, and the supervisor runs: %v", name, len(started), runs)
-			}
-			if ups.Load() != int64(c.starts) {
-				t.Errorf("%s: %d starts were reported", name, ups.Load())
-			}
-			for range len(started) {
-				if got := <-started; got != id {
-					t.Errorf("%s: started as %s", name, got)
-				}
-			}
-			system.Root.Stop(top)
-			actorstest.Sleep(10 * time.Minute)
-		})
-	}
-}
-
-func TestAPersistentChildWaitsForItsName(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // so that a child's panic overtakes the word that it is misnamed
-	belowTwo := func(book *actor.Props) *actor.Props { return belowPlain(belowPlain(book)) }
-	belowSupervisor := func(book *actor.Props) *actor.Props {
-		report := func(n supervisor.Notice) {
-			if strings.Contains(fmt.Sprint(n), "is not started") {
-				t.Errorf("a refusal has counted as a failure: %v", n)
-			}
-		}
-		return supervisor.Props(supervisor.Spec{Report: report, Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: time.Second}}})
-	}
-	deep := func(book *actor.Props) *actor.Props { return belowPlain(belowSupervisor(belowPlain(book))) }
-	for name, c := range map[string]struct {
-		tree           func(book *actor.Props) *actor.Props
-		id             string
-		shutdown, busy time.Duration
-		restarts       int
-		period, start  time.Duration
-		givesUp        bool
-	}{
-		"slow":                           {tree: itself, id: "top/x", busy: 7 * time.Second},
-		"killed":                         {tree: itself, id: "top/x", busy: time.Second, shutdown: supervisor.BrutalKill},
-		"below a plain one":              {tree: belowPlain, id: "top/x/book", busy: 7 * time.Second},
-		"below two":                      {tree: belowTwo, id: "top/x/book/book", busy: 7 * time.Second, restarts: 2},
-		"below a supervisor":             {tree: belowSupervisor, id: "top/x/book", busy: 7 * time.Second},
-		"in a first start":               {tree: deep, id: "top/x/book/book/book", busy: 7 * time.Second},
-		"hung":                           {tree: itself, id: "top/x", busy: 5 * time.Minute},
-		"hung, with one restart an hour": {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour},
-		"hung, with a short start":       {tree: itself, id: "top/x", busy: 5 * time.Minute, period: time.Hour, start: time.Second, givesUp: true},
-		"hung and killed":                {tree: itself, id: "top/x", busy: 5 * time.Minute, shutdown: supervisor.BrutalKill},
-	} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var mu sync.Mutex
-			var started []string
-			book := journaled{func(ctx actor.Context) {
-				switch msg := ctx.Message().(type) {
-				case *actor.Started:
-					mu.Lock()
-					defer mu.Unlock()
-					started = append(started, ctx.Self().GetId())
-				case time.Duration:
-					time.Sleep(msg)
-				}
-			}}
-			spec := supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: c.restarts, Period: c.period, Children: []supervisor.Child{
-				{ID: "x", Props: c.tree(actor.PropsFromProducer(func() actor.Actor { return book })), Shutdown: c.shutdown, Start: c.start},
-				{ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
-			}}
-			if _, err := supervisor.StartWait(t.Context(), system.Root, spec, "top"); err != nil {
-				t.Fatal(err)
-			}
-			actorstest.Sleep(time.Millisecond) // a plain actor does not wait for its children's start
-			system.Root.Send(system.NewLocalPID(c.id), c.busy)
+			book := s.latest.Load()
+			system.Root.Send(book, entry{after: busy})
 			actorstest.Sleep(time.Millisecond)
-			system.Root.Stop(system.NewLocalPID("top/sibling"))
-			actorstest.Sleep(10 * time.Minute)
-			defer actorstest.Sleep(time.Minute)
-			defer system.Root.Stop(system.NewLocalPID("top"))
-			want := []string{c.id, c.id}
-			if c.givesUp {
-				want = want[:1]
-			}
-			if _, runs := system.ProcessRegistry.GetLocal("top"); runs == c.givesUp || !slices.Equal(started, want) {
-				t.Errorf("%s: started as %q, want %q; the supervisor runs: %v", name, started, want, runs)
-			}
-		})
+			system.Root.Send(system.NewLocalPID(path.Dir(book.GetId())), "panic")
+		}
+		actorstest.Sleep(time.Minute)
+		const want = "0s replayed X, 1m5s replayed X, 2m5s replayed X, 3m0s stored X, 3m0s stored X, 3m0s replayed X"
+		if got := strings.ReplaceAll(s.noted(), first.GetId()+"/book", "X"); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	})
+}
+
+func belowSupervisor(book *actor.Props) *actor.Props {
+	return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: supervisor.Infinity}}})
+}
+
+// The book is busy from the first second on, when its supervisor restarts it. After 5 s more, the supervisor abandons it.
+func TestTheSuccessorOfAnAbandonedChildIsTheOnlyWriterOfItsJournal(t *testing.T) {
+	passOn := actor.WithSpawnMiddleware(func(next actor.SpawnFunc) actor.SpawnFunc {
+		return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+			return next(system, id, props.Clone(), parent)
+		}
+	})
+	for name, c := range map[string]struct {
+		tree    func(book *actor.Props) *actor.Props
+		journal string
+	}{
+		"itself":             {itself, "top/x"},
+		"below a plain one":  {belowPlain, "top/x/book"},
+		"below a middleware": {func(book *actor.Props) *actor.Props { return belowPlain(book).Configure(passOn) }, "top/x/book"},
+		"below a supervisor": {belowSupervisor, "top/x/book"},
+		"deep":               {func(book *actor.Props) *actor.Props { return belowPlain(belowSupervisor(belowPlain(book))) }, "top/x/book/book/book"},
+	} {
+		for busy, want := range map[entry]string{
+			{after: 2 * time.Second}:  "0s replayed X, 3s stored X, 3s stored X, 3s replayed X",
+			{after: 5 * time.Minute}:  "0s replayed X, 6s replayed X",
+			{takes: 20 * time.Second}: "0s replayed X, 21s stored X, 21s replayed X",
+			{takes: 5 * time.Minute}:  "0s replayed X, 5m1s stored X, 5m1s replayed X",
+		} {
+			actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+				s := newStore()
+				spec := supervisor.Spec{Strategy: supervisor.OneForAll, Children: []supervisor.Child{
+					{ID: "x", Props: c.tree(s.book()), Shutdown: 5 * time.Second}, {ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
+				}}
+				if _, err := supervisor.StartWait(t.Context(), system.Root, spec, "top"); err != nil {
+					t.Fatal(err)
+				}
+				actorstest.Sleep(time.Second)
+				former := s.latest.Load()
+				system.Root.Send(former, busy)
+				actorstest.Sleep(time.Millisecond)
+				system.Root.Stop(system.NewLocalPID("top/sibling"))
+				actorstest.Sleep(10 * time.Minute)
+				if got := strings.ReplaceAll(s.noted(), c.journal, "X"); got != want {
+					t.Errorf("%s, %+v:\ngot  %s\nwant %s", name, busy, got, want)
+				}
+				if _, isLeft := system.ProcessRegistry.GetLocal(c.journal); isLeft != (s.latest.Load().GetId() == c.journal) {
+					t.Errorf("%s, %+v: the refused write at Stopping has kept the actor from ending", name, busy)
+				}
+			})
+		}
 	}
 }
 
-// sleepyBook counts its starts, and sleeps for each duration that it gets.
-func sleepyBook(starts *atomic.Int64) *actor.Props {
-	return actor.PropsFromProducer(func() actor.Actor {
-		return journaled{func(ctx actor.Context) {
-			switch msg := ctx.Message().(type) {
-			case *actor.Started:
-				starts.Add(1)
-			case time.Duration:
-				time.Sleep(msg)
+// The book's supervisor abandons it, and is abandoned itself later.
+func TestSubstitutesBelowSubstitutesHaveTheFirstJournal(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		s := newStore()
+		restarting := func(child *actor.Props, shutdown time.Duration) *actor.Props {
+			return supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, Children: []supervisor.Child{
+				{ID: "x", Props: child, Shutdown: shutdown}, {ID: "sibling", Props: actor.PropsFromFunc(func(actor.Context) {})},
+			}})
+		}
+		_, _ = system.Root.SpawnNamed(restarting(restarting(s.book(), 5*time.Second), time.Second), "top")
+		for _, up := range []int{2, 1} {
+			actorstest.Sleep(time.Minute)
+			restarts := s.latest.Load().GetId()
+			system.Root.Send(s.latest.Load(), entry{after: 5 * time.Minute})
+			for range up {
+				restarts = path.Dir(restarts)
 			}
-		}}
+			actorstest.Sleep(time.Millisecond)
+			system.Root.Stop(system.NewLocalPID(restarts + "/sibling"))
+		}
+		actorstest.Sleep(10 * time.Minute)
+		const want = "0s replayed top/x/x, 1m1s replayed top/x/x, 2m5s replayed top/x/x"
+		if name := s.latest.Load().GetId(); s.noted() != want || strings.Count(name, "~") != 2 {
+			t.Errorf("%s has started after %s", name, s.noted())
+		}
+	})
+}
+
+// The producer returns one value for each incarnation, whose Mixin has its provider already.
+func TestAnActorValueThatIsUsedAgainGetsANewFence(t *testing.T) {
+	actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+		s := newStore()
+		value := &journaled{store: s}
+		props := actor.PropsFromProducer(func() actor.Actor { return value }, actor.WithReceiverMiddleware(persistence.Using(s)))
+		top, _ := supervisor.StartWait(t.Context(), system.Root, supervisor.Spec{Children: []supervisor.Child{{ID: "x", Props: props, Shutdown: time.Second}}}, "top")
+		system.Root.Send(s.latest.Load(), entry{after: 2 * time.Second})
+		actorstest.Sleep(time.Millisecond)
+		_ = supervisor.TerminateChild(t.Context(), system, top, "x")
+		actorstest.Sleep(9 * time.Second)
+		next, _ := supervisor.RestartChild(t.Context(), system, top, "x")
+		system.Root.Send(next, entry{})
+		if actorstest.Sleep(time.Second); s.noted() != "0s replayed top/x, 10s replayed top/x, 10s stored top/x" {
+			t.Error(s.noted())
+		}
 	})
 }
 
@@ -238,30 +252,4 @@ func fragileAbove(child *actor.Props) *actor.Props {
 			panic("a bad request")
 		}
 	})
-}
-
-func TestTerminatePIDCallsOffTheWaitForAName(t *testing.T) {
-	for _, busy := range []time.Duration{12 * time.Second, 5 * time.Minute} {
-		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
-			var starts atomic.Int64
-			template := supervisor.Child{ID: "x", Props: fragileAbove(sleepyBook(&starts))}
-			top := system.Root.Spawn(supervisor.Props(supervisor.Spec{Strategy: supervisor.SimpleOneForOne, Children: []supervisor.Child{template}}))
-			defer system.Root.Stop(top)
-			pids, err := supervisor.StartMany(t.Context(), system, top, 1, 2)
-			if err != nil {
-				t.Fatal(err)
-			}
-			system.Root.Send(system.NewLocalPID(pids[0].GetId()+"/book"), busy)
-			actorstest.Sleep(time.Millisecond)
-			system.Root.Send(pids[0], "panic")
-			actorstest.Sleep(8 * time.Second)
-			if err := supervisor.TerminatePID(t.Context(), system, top, pids[0]); err != nil {
-				t.Errorf("busy for %v: %v", busy, err)
-			}
-			actorstest.Sleep(10 * time.Minute)
-			if n, err := supervisor.CountChildren(t.Context(), system, top); err != nil || n.Active != 1 || starts.Load() != 2 {
-				t.Errorf("busy for %v: %+v after %d starts, %v", busy, n, starts.Load(), err)
-			}
-		})
-	}
 }

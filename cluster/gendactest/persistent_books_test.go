@@ -4,35 +4,59 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to guard the journals of users' actors
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/behaviours/supervisor"
-	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/model"
 )
 
-// books judges a pair whose persistent actor is restarted while it is busy, so that its supervisor abandons it.
+// books is the provider of a pair whose persistent actor is restarted while it is busy, so that its supervisor abandons it. It judges that no
+// write replaces another.
 type books struct {
+	persistence.ProviderState
 	calls   atomic.Int64
-	open    sync.Map // the *app.Context of each activation whose book has not ended
 	problem atomic.Pointer[error]
+
+	mu     sync.Mutex
+	events int
 }
 
-// A persistentBook looks like an actor that embeds the Mixin of Proto.Actor's persistence.
-type persistentBook struct{ *books }
+func (b *books) GetState() persistence.ProviderState { return b }
 
-func (persistentBook) PersistReceive(proto.Message) {}
-func (persistentBook) Recovering() bool             { return false }
+func (b *books) GetSnapshotInterval() int { return 1000 }
+
+func (b *books) Restart() {}
+
+// GetSnapshot leaves no event to replay.
+func (b *books) GetSnapshot(string) (any, int, bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return struct{}{}, b.events, true
+}
+
+func (b *books) GetEvents(string, int, int, func(any)) {}
+
+func (b *books) PersistEvent(name string, index int, _ proto.Message) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if name != "web/book" || index != b.events {
+		b.problem.Store(new(fmt.Errorf("%s has written event %d of a journal that has %d", name, index, b.events)))
+	}
+	b.events++
+}
+
+// A persistentBook writes after each call, and in its stop.
+type persistentBook struct{ persistence.Mixin }
 
 // playBooks plays one seed in sixteen.
 func playBooks(t *testing.T, seed uint64, total tally) {
@@ -45,8 +69,7 @@ func playBooks(t *testing.T, seed uint64, total tally) {
 		Before(func() { *b = books{} }), Load(500*time.Millisecond, b.call), Invariant("one book", b.audit), atRest(b.outlastsAHang),
 	})
 	c.total = total
-	using := func(next actor.ReceiverFunc) actor.ReceiverFunc { return next } // in the place of persistence.Using
-	book := actor.PropsFromProducer(func() actor.Actor { return persistentBook{b} }, actor.WithReceiverMiddleware(using))
+	book := actor.PropsFromProducer(func() actor.Actor { return &persistentBook{} }, actor.WithReceiverMiddleware(persistence.Using(b)))
 	apps := services()
 	apps["web"] = app.Props("web", supervisor.Props(supervisor.Spec{Strategy: supervisor.OneForAll, MaxRestarts: 100, Children: []supervisor.Child{
 		{ID: "book", Props: book, Shutdown: 100 * time.Millisecond},
@@ -55,13 +78,17 @@ func playBooks(t *testing.T, seed uint64, total tally) {
 	playSeed(t, seed, c, parse(t, treeSite), apps)
 }
 
+// latestBooks has the PID of each book, by that of its supervisor.
+var latestBooks sync.Map
+
 // passToBook crashes behind a call that keeps the book busy.
 func passToBook(ctx actor.Context) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Stopping:
 		app.HandOver(ctx, fmt.Append(nil, "epoch ", app.StartOf(ctx).Epoch))
 	case *durationpb.Duration:
-		ctx.Forward(ctx.ActorSystem().NewLocalPID("web/book"))
+		book, _ := latestBooks.Load(ctx.Parent())
+		ctx.Forward(book.(*actor.PID))
 		if msg.AsDuration() > 0 {
 			time.Sleep(time.Millisecond)
 			ctx.Stop(ctx.Self())
@@ -69,18 +96,21 @@ func passToBook(ctx actor.Context) {
 	}
 }
 
-func (b persistentBook) Receive(ctx actor.Context) {
+func (b *persistentBook) Receive(ctx actor.Context) {
+	write := func(after time.Duration) {
+		time.Sleep(after)
+		if own, is := acting.Load(app.From(ctx)); !is || !own.(*stay).member.dead.Load() { // only in the simulation does a killed process run on
+			b.PersistReceive(durationpb.New(after))
+		}
+	}
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
-		if _, isSecond := b.open.Swap(app.From(ctx), true); isSecond || ctx.Self().GetId() != "web/book" {
-			b.problem.Store(new(fmt.Errorf("a book has started as %s; beside its predecessor: %v", ctx.Self().GetId(), isSecond)))
-		}
+		latestBooks.Store(ctx.Parent(), ctx.Self())
 	case *actor.Stopped:
-		time.Sleep(50 * time.Millisecond) // a last write
-		b.open.Delete(app.From(ctx))
+		write(50 * time.Millisecond)
 	case *durationpb.Duration:
 		ctx.Respond(msg)
-		time.Sleep(msg.AsDuration())
+		write(msg.AsDuration())
 	}
 }
 
@@ -107,25 +137,57 @@ func (b *books) audit(*Cluster) error {
 	return nil
 }
 
-// outlastsAHang wants an alarm while the book is down for long, and answers afterwards.
+// outlastsAHang wants answers while a book hangs.
 func (b *books) outlastsAHang(c *Cluster) error {
-	stands := func() bool {
-		return slices.ContainsFunc(c.Members(), func(m *Member) bool {
-			return slices.ContainsFunc(m.core.Findings(), func(a admin.Alarm) bool { return a.Name == model.AlarmActorDown })
-		})
-	}
 	time.Sleep(time.Second)
-	if err := keepBookBusy(context.Background(), c.Members()[0], 30*time.Second); err != nil {
+	if err := keepBookBusy(context.Background(), c.Members()[0], 3*time.Second); err != nil {
 		return err
 	}
-	time.Sleep(27 * time.Second)
+	time.Sleep(time.Second)
 	soon, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if keepBookBusy(soon, c.Members()[0], 0) != nil && !stands() { // a takeover may have given the unit another book
-		return errors.New("the book is down without an alarm")
+	during := keepBookBusy(soon, c.Members()[0], 0)
+	time.Sleep(3 * time.Second)
+	return errors.Join(during, b.audit(c))
+}
+
+// slowBooks is a provider whose second write takes eight seconds.
+type slowBooks struct{ *books }
+
+func (b slowBooks) GetState() persistence.ProviderState { return b }
+
+func (b slowBooks) PersistEvent(_ string, index int, event proto.Message) {
+	if b.calls.Add(1) == 2 {
+		time.Sleep(8 * time.Second)
 	}
-	if time.Sleep(4 * time.Second); stands() {
-		return errors.New("the alarm has outlasted the hang")
+	b.books.PersistEvent("web/book", index, event)
+}
+
+// The entity is abandoned in its write before the copies change.
+func TestAKeyMovesToAnotherUnitOnlyAfterItsWriteInFlight(t *testing.T) {
+	s := parse(t, "cluster: c\nmembers: {m1: {}, m2: {}, m3: {}}\napplications: {book: {}}\ngroups: [{name: books, copies: 1, run: [book]}]")
+	b := &books{}
+	props := actor.PropsFromProducer(func() actor.Actor { return &persistentBook{} }, actor.WithReceiverMiddleware(persistence.Using(slowBooks{b})))
+	key := "a/"
+	for entity.Unit("books", key, 2) != "books/2" {
+		key += "a"
 	}
-	return errors.Join(keepBookBusy(context.Background(), c.Members()[0], 0), b.audit(c))
+	var hasBegun atomic.Bool
+	Run(t, s, app.Registry{"book": entity.OfProps("", props, entity.Config{Timeout: time.Second}).App()}, Replay("seed 1\n"), Within(20*time.Second),
+		Invariant("one book", b.audit), Load(100*time.Millisecond, func(_ context.Context, m *Member) {
+			if m.Name() != "m1" || hasBegun.Swap(true) {
+				return
+			}
+			for step := range 8 {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+				_, _ = entity.Call[any](ctx, entity.In("books", m.Active), key, durationpb.New(0))
+				cancel()
+				if time.Sleep(time.Second); step == 2 {
+					_ = setCopies(context.Background(), m, 2)
+				}
+			}
+		}))
+	if b.calls.Load() < 3 {
+		t.Errorf("the key has had only %d writes", b.calls.Load())
+	}
 }

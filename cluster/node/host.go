@@ -30,10 +30,13 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "mailboxProducer", reflect.TypeFor[actor.MailboxProducer]()},
 		{props, "receiverMiddleware", reflect.TypeFor[[]actor.ReceiverMiddleware]()},
 		{props, "receiverMiddlewareChain", reflect.TypeFor[actor.ReceiverFunc]()},
+		{props, "spawnMiddleware", reflect.TypeFor[[]actor.SpawnMiddleware]()},
+		{props, "spawnMiddlewareChain", reflect.TypeFor[actor.SpawnFunc]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
 		{reflect.TypeFor[actor.ActorProcess](), "dead", reflect.TypeFor[int32]()},
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
+		{reflect.TypeFor[persistence.Mixin](), "name", reflect.TypeFor[string]()},
 		{reflect.TypeFor[eventstream.EventStream](), "subscriptions", reflect.TypeFor[[]*eventstream.Subscription]()},
 		{contextType(system), "self", reflect.TypeFor[*actor.PID]()},
 	}

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
 // SlowAfter is the time after which a message or a stop is slow, unless the user has set a limit.
@@ -60,6 +62,9 @@ type Departure struct {
 	Dropped atomic.Int64
 	// LostHandover says why the handover of a stop is incomplete; nil if it is whole.
 	LostHandover atomic.Pointer[string]
+
+	// Journals is above the persistent actors of the role. It is closed before a successor may start.
+	Journals journal.Fence
 
 	tree atomic.Pointer[Tree]
 

@@ -26,7 +26,7 @@ var (
 	// the alarm actor-slow for them.
 	SlowActors func(system *actor.ActorSystem) []Hang
 
-	// DownActors returns the persistent actors that are down for lack of their names, and dismisses those whose tree of app.Props has
-	// stopped. One that is in no such tree has no Instance. A member raises the alarm actor-down for them.
+	// DownActors returns the persistent actors whose predecessors have had a write in flight for 25 s. One that is in no tree and no entity
+	// has no Instance. A member raises the alarm actor-down for them.
 	DownActors func(system *actor.ActorSystem) []Hang
 )

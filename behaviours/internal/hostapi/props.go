@@ -3,7 +3,7 @@ package hostapi
 import (
 	"reflect"
 	"sync/atomic"
-	_ "unsafe" // hostSpawner needs it
+	"unsafe"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
@@ -15,7 +15,9 @@ var (
 	mailboxOf    = field[actor.MailboxProducer]("mailboxProducer")
 	middlewareOf = field[[]actor.ReceiverMiddleware]("receiverMiddleware")
 
-	receiverChainOf = field[actor.ReceiverFunc]("receiverMiddlewareChain")
+	receiverChainOf   = field[actor.ReceiverFunc]("receiverMiddlewareChain")
+	spawnMiddlewareOf = field[[]actor.SpawnMiddleware]("spawnMiddleware")
+	spawnChainOf      = field[actor.SpawnFunc]("spawnMiddlewareChain")
 )
 
 // hostSpawner spawns the actors whose Props have no spawn function. It is nil if Proto.Actor has no such variable, which a member checks too.
@@ -30,8 +32,7 @@ func MailboxOf(proc actor.Process) actor.Mailbox {
 	if _, isActor := proc.(*actor.ActorProcess); !isActor {
 		return nil
 	}
-	f := reflect.ValueOf(proc).Elem().FieldByIndex(mailboxField.Index)
-	return *reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*actor.Mailbox)
+	return *pointerTo[actor.Mailbox](reflect.ValueOf(proc).Elem().FieldByIndex(mailboxField.Index))
 }
 
 var deadField, _ = reflect.TypeFor[actor.ActorProcess]().FieldByName("dead")
@@ -67,9 +68,19 @@ func forgetProcess(pid *actor.PID) {
 func field[T any](name string) func(*actor.Props) *T {
 	declared, _ := reflect.TypeFor[actor.Props]().FieldByName(name)
 	return func(props *actor.Props) *T {
-		f := reflect.ValueOf(props).Elem().FieldByIndex(declared.Index)
-		return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Interface().(*T)
+		return pointerTo[T](reflect.ValueOf(props).Elem().FieldByIndex(declared.Index))
 	}
+}
+
+// AreSame reports whether one Props is an unchanged copy of the other. Go cannot compare their functions with ==.
+func AreSame(a, b *actor.Props) bool {
+	const size = unsafe.Sizeof(*a)
+	return unsafe.String((*byte)(unsafe.Pointer(a)), size) == unsafe.String((*byte)(unsafe.Pointer(b)), size)
+}
+
+// pointerTo returns the address of a private field, and panics unless that has the type T.
+func pointerTo[T any](field reflect.Value) *T {
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(*T)
 }
 
 // DeferProducerPanic is an option for Props that have a spawn function: a panic of the producer becomes one of the actor, at its start.

@@ -3,9 +3,11 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/store"
@@ -25,17 +27,25 @@ const (
 
 // needsRestart returns why the platform should restart a member. In doubt it returns nil.
 func needsRestart(ctx context.Context, n *Member) error {
-	for _, hang := range appctrl.Hangs(n.cfg.System) {
+	self, abandoned := model.Member(n.Self()), appctrl.Hangs(n.cfg.System)
+	for i, hang := range slices.Concat(abandoned, hangs.DownActors(n.cfg.System)) {
 		var instance model.Instance
 		if instance.UnmarshalText([]byte(hang.Instance)) != nil || n.stopping.Load() || n.thin.observe(ctx) != nil {
 			continue
 		}
 		records := n.records.View(instance.Unit)
 		order, known := records.Orders[instance.Unit]
-		if !known || !fitness.Obstructs(hang, model.Member(n.Self()), order.Order, records.Reports) {
+		if !known {
 			continue
 		}
-		if n.thin == nil && (!isDispensable(ctx, n) || !takeRestartTurn(ctx, n.dict, model.Member(n.Self()))) {
+		obstructs := fitness.Obstructs(hang, self, order.Order, records.Reports)
+		if isWrite := i >= len(abandoned); isWrite {
+			obstructs = fitness.HoldsUnit(hang, self, order.Order, records.Reports, time.Now())
+		}
+		if !obstructs {
+			continue
+		}
+		if n.thin == nil && (!isDispensable(ctx, n) || !takeRestartTurn(ctx, n.dict, self)) {
 			return nil
 		}
 		return fmt.Errorf("%w: %v has no active, and cannot run on %s beside what was abandoned: %s", admin.ErrNotAlive, instance.Unit, n.cfg.Name, hang.Why)

@@ -7,7 +7,6 @@ type Key struct {
 	Abandoned bool // its actor has overrun a limit, and another has the key
 	Leaving   bool // its unit gives it up
 	Evicted   bool // its actor is to end, and another may follow
-	Misnamed  bool // the actor needs its own name, which is free: it is to end as soon as a job can start its successor
 	Unsettled bool // something was answered from outside of a turn, or is overdue
 	HasMail   bool // a durable message may be due, and none is queued or open
 	HasBatch  bool // finished turns wait for their write
@@ -36,7 +35,6 @@ func Next[J Open](k Key, open, queue []J) (task Task, index int) {
 }
 
 func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
-	makesWay := k.Evicted || (k.Misnamed && len(queue) > 0)
 	switch {
 	case k.Busy:
 		return Rest, 0
@@ -46,7 +44,7 @@ func nextWork[J Open](k Key, open, queue []J) (task Task, index int) {
 		return Rest, 0
 	case k.Unsettled:
 		return Resettle, 0
-	case makesWay && k.Live && len(open) == 0:
+	case k.Evicted && k.Live && len(open) == 0:
 		return StopActor, 0
 	case k.HasMail && !k.Leaving:
 		return Fetch, 0

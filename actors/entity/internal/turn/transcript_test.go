@@ -114,7 +114,6 @@ func playNext(d *datadriven.TestData, open []*namedJob) string {
 	task, i := Next(Key{
 		Live: !d.HasArg("cold"), Busy: d.HasArg("busy"), Abandoned: d.HasArg("abandoned"), Leaving: d.HasArg("leaving"),
 		Evicted: d.HasArg("evicted"), Unsettled: d.HasArg("unsettled"), HasMail: d.HasArg("mail"), HasBatch: d.HasArg("batch"),
-		Misnamed: d.HasArg("misnamed"),
 	}, open, queue)
 	if task == Serve {
 		return "serve " + queue[i].name

@@ -3,6 +3,7 @@ package fitness
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
@@ -51,4 +52,16 @@ func Obstructs(hang hangs.Hang, self model.Member, order *record.Order, reports 
 		return isOwn && f.Epoch > hang.Epoch && !repeatsHang
 	}
 	return !order.Quiesce && !slices.ContainsFunc(reports, runs) && slices.ContainsFunc(order.Failures, failedSince)
+}
+
+// writePatience is how long a write to a journal may take before only the end of its process is expected to end it.
+const writePatience = 2 * time.Minute
+
+// HoldsUnit reports whether the write in flight of an actor that is down has kept the successor of its instance from starting for too long.
+func HoldsUnit(down hangs.Hang, self model.Member, order *record.Order, reports []*record.Report, now time.Time) bool {
+	isHeld := func(r *record.Report) bool {
+		isConfirmed := r.Epoch <= order.Stopped[self.Name].Epoch
+		return r.Member == self && r.Instance.String() == down.Instance && r.StopFailed && !isConfirmed
+	}
+	return now.Sub(down.Since) >= writePatience && slices.ContainsFunc(reports, isHeld)
 }

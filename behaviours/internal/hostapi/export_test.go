@@ -1,3 +1,0 @@
-package hostapi
-
-var PrecedeMiddleware = precedeMiddleware
