@@ -27,7 +27,8 @@ func (s *Spec) CheckNew(former *Spec) error {
 func (s *Spec) flaws() (all []Error) {
 	for _, name := range slices.Sorted(maps.Keys(s.Applications)) {
 		a, field := s.Applications[name], join("applications", name)
-		if starts := clients.Starts(a.Command); starts != "" && !a.cleansUp() && a.Probe == nil && s.failsOver(name) {
+		isEndSeen := a.cleansUp() || a.Probe != nil
+		if starts := clients.Starts(a.Command); starts != "" && !isEndSeen && s.failsOver(name) {
 			all = append(all, Error{Field: field + ".command", Value: starts, Problem: "its service outlives it, so two can be active at once: " +
 				"give the application an on_stop that ends the service, such as [docker, rm, --force, NAME]"})
 		}

@@ -17,7 +17,7 @@ const maxNames = 1 << 16
 type names struct {
 	mu    sync.Mutex
 	used  map[string]bool
-	below map[string]string // for each part of a used name before a slash, that name
+	below map[string]string // a used name, by each of its parts before a slash
 }
 
 var namesByDictionary sync.Map // *names by a weak pointer to the dictionary or its client

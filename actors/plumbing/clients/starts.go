@@ -40,7 +40,8 @@ func subcommand(args []string) string {
 	mayBeValue := false
 	for _, arg := range args {
 		isOption := strings.HasPrefix(arg, "-")
-		if slices.Contains(startVerbs, arg) || (!isOption && !mayBeValue && !slices.Contains(nouns, arg)) {
+		isOtherVerb := !isOption && !mayBeValue && !slices.Contains(nouns, arg)
+		if isOtherVerb || slices.Contains(startVerbs, arg) {
 			return arg
 		}
 		mayBeValue = isOption && !strings.Contains(arg, "=") && !slices.Contains(switches, arg)

@@ -251,6 +251,19 @@ func TestTheLeadersStateReplacesTheOthersWhenAllGainOrLoseAField(t *testing.T) {
 	}
 }
 
+func TestAnEntryThat08HasLoggedKeepsItsHalfThroughALaterUndo(t *testing.T) {
+	b := newBehaviour([]version[int, int, int]{{plain: func(sum *int, n int) (int, error) { *sum += n; panic("boom") }}}, nil)
+	for i, request := range []string{"1", "10"} {
+		at, msg := place{index: uint64(i + 1), version: 1, logger: noLogger}, unstamped(callID{}, []byte(request))
+		b.history.add(at, msg)
+		b.step(at, msg)
+		b.TakeTypes(b.Types())
+	}
+	if *b.state != 1 {
+		t.Errorf("the sum is %d, want 1", *b.state)
+	}
+}
+
 func TestPanicsAreUndoneOnlyWhileEveryReplicaCan(t *testing.T) {
 	leader, wider := agreementOf[struct{ Add int }, int](), agreementOf[Wide, int]()
 	old := leader.own

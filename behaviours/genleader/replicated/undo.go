@@ -22,14 +22,14 @@ type history struct {
 	messages   []byte // the broadcasts of the entries, one after the other
 
 	work           time.Duration // spent on entries since the latest attempt at a checkpoint
-	size           int           // of the entries since that attempt, in bytes
+	size           int           // bytes of the entries since that attempt
 	checkpointTook time.Duration
 }
 
 type pastEntry struct {
 	index    uint64
 	version  int
-	end      int // of its broadcast in history.messages
+	end      int // where the broadcast ends in history.messages
 	isUndone bool
 }
 
@@ -86,7 +86,7 @@ var (
 func (b *behaviour[S, Req, Reply]) undo() {
 	h := &b.history
 	h.markLatestUndone()
-	past := blankBehaviour(b.versions) // its callers and attendance are its own, so nobody hears of an entry twice
+	past := blankBehaviour(b.versions) // past has its own callers and attendance, so nobody hears of an entry twice
 	if h.checkpoint.state != nil {
 		from, err := decodeImage[S](h.checkpoint)
 		if err != nil {

@@ -20,7 +20,8 @@ const askPrimaryWithin = 3 * time.Second
 func (s site) keepDiverged(active recipe.Activation) error {
 	n, err := s.recall()
 	member, _, _ := strings.Cut(n.heard, " ")
-	if wasPrimary := member == recipe.Own().Member && n.joined == n.heard; err != nil || !wasPrimary || !s.hasData() {
+	wasPrimary := member == recipe.Own().Member && n.joined == n.heard
+	if err != nil || !wasPrimary || !s.hasData() {
 		return err
 	}
 	if s.isWithin(active, n.saved) {
@@ -39,7 +40,9 @@ func (s site) isWithin(active recipe.Activation, saved *position) bool {
 		return false
 	}
 	fork := forkOf(theirs)
-	if end, _ := s.logEnd(); saved != nil && saved.Log == end && saved.History == fork.History && cmp.Or(saved.QuietFrom, saved.Offset) <= fork.Position {
+	end, _ := s.logEnd()
+	isSavedCurrent := saved != nil && saved.Log == end
+	if isSavedCurrent && saved.History == fork.History && cmp.Or(saved.QuietFrom, saved.Offset) <= fork.Position {
 		return true
 	}
 	mine, err := s.info()
