@@ -51,7 +51,9 @@ func (t *turn) discardAfterWrites(abandon bool) {
 		return
 	}
 	t.Gen++ // the result of a callback that is under way is dropped
-	t.Phase, t.Calling, t.Waits = Stopping, false, 0
+	t.Phase = Stopping
+	t.Calling = false
+	t.Waits = 0
 	t.Unstopped = &failedStop{Err: writeInFlight, Calling: abandon, AwaitsWrite: true}
 	t.do(revoke{Gen: t.Gen}, arm{Gen: t.Gen, What: retryDeadline, After: writePoll})
 	t.tell()

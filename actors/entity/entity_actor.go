@@ -41,7 +41,7 @@ func (u *unit) adopt(c actor.Context) {
 	e := u.startingAs(c.Self())
 	e.pid, e.actor = c.Self(), c.Actor()
 	e.slot.actor.Store(e.pid)
-	if e.slot.abandoned.Load() { // in its producer
+	if e.slot.abandoned.Load() { // the slot has hung in the producer
 		journal.Of(e.pid).Close()
 	}
 	e.proc, _ = u.system.ProcessRegistry.GetLocal(e.pid.GetId())

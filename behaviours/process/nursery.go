@@ -23,6 +23,9 @@ type Nursery struct {
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
 	n.props = props.Clone(journal.Guard(nil), actor.WithOnInit(n.receive), asChild)
+	if isPlain := !hostapi.HasMailboxFrom(props, withOwnMailbox); isPlain { // a behaviour finishes its stop itself
+		n.props.Configure(hostapi.FinishStops)
+	}
 	return n
 }
 

@@ -1,6 +1,8 @@
 package supervisor_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,3 +54,21 @@ func TestAHandleContinueIsNoPartOfTheStart(t *testing.T) {
 }
 
 var _ genserver.Continuer = (*thinker)(nil)
+
+func TestAPanicInTheStopOfAPlainChildDelaysNothing(t *testing.T) {
+	for _, second := range []string{"*actor.Stopping", "*actor.Stopped"} {
+		actorstest.Run(t, func(t *testing.T, system *actor.ActorSystem) {
+			child := actor.PropsFromFunc(func(c actor.Context) {
+				if kind := fmt.Sprintf("%T", c.Message()); kind == "*actor.Started" || kind == second {
+					panic("at " + kind)
+				}
+			})
+			began := time.Now()
+			_, err := supervisor.StartWait(t.Context(), system.Root, supervisor.Spec{Children: []supervisor.Child{{ID: "x", Props: child}}}, "top")
+			_, isLeft := system.ProcessRegistry.GetLocal("top/x")
+			if !strings.HasSuffix(fmt.Sprint(err), "at *actor.Started") || time.Since(began) > 0 || isLeft {
+				t.Errorf("with a panic at %s, after %v: %v; the child is left: %v", second, time.Since(began), err, isLeft)
+			}
+		})
+	}
+}

@@ -22,7 +22,7 @@ func IsPersistent(a actor.Actor) bool {
 
 // A Mixin points into the Mixin of one actor. A member checks these fields at its start: see cluster/node/host.go.
 type Mixin struct {
-	Provider *persistence.ProviderState // what it points to is nil until persistence.Using has seen Started
+	Provider *persistence.ProviderState // the provider is nil until persistence.Using has seen Started
 	Name     *string                    // the name of the journal
 }
 

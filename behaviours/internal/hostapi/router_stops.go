@@ -2,20 +2,22 @@ package hostapi
 
 import (
 	"log/slog"
+	"reflect"
 	"runtime/debug"
 	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// finishStops wraps the function that ends every spawn, and changes only the actors below a router's head that gendac has spawned.
-// Proto.Actor never finishes a stop during which the actor panics or gets a late Restart, and a pool would wait for that actor for ever.
+// finishStops wraps the function that ends every spawn, and changes only the actors at or below Props with FinishStops, and below the head
+// of a router that gendac has spawned.
+// Proto.Actor never finishes a stop during which the actor panics or gets a late Restart, and its parent would wait for that actor for ever.
 // In an application, package app has the same rule for all actors, and comes first.
 //
 // A spawn middleware could not do this: to add one rebuilds the user's chain, which resets the state that the actors of one Props share.
 func finishStops(spawn actor.SpawnFunc) actor.SpawnFunc {
 	return func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
-		if !passesOnFinisher(system, parent) {
+		if !wantsFinisher(props) && !passesOnFinisher(system, parent) {
 			return spawn(system, id, props, parent)
 		}
 		own, produce := *props, *mailboxOf(props)
@@ -25,6 +27,25 @@ func finishStops(spawn actor.SpawnFunc) actor.SpawnFunc {
 		*mailboxOf(&own) = func() actor.Mailbox { return finishingMailbox{produce(), &own} }
 		return spawn(system, id, &own, parent)
 	}
+}
+
+// FinishStops is an option for a plain actor, after all that choose or wrap its mailbox. It marks the Props for finishStops. A later wrapper
+// hides the mark, as that of package app does.
+func FinishStops(props *actor.Props) { *mailboxOf(props) = finishedProducer(*mailboxOf(props)).produce }
+
+type finishedProducer actor.MailboxProducer
+
+func (p finishedProducer) produce() actor.Mailbox { return p() }
+
+var finishedMark = reflect.ValueOf(finishedProducer(nil).produce).Pointer()
+
+func wantsFinisher(props *actor.Props) bool {
+	return reflect.ValueOf(*mailboxOf(props)).Pointer() == finishedMark
+}
+
+// HasMailboxFrom reports whether the mailbox producer of the Props is in the same source file as function.
+func HasMailboxFrom(props *actor.Props, function any) bool {
+	return *mailboxOf(props) != nil && fileOf(*mailboxOf(props)) == fileOf(function)
 }
 
 // passesOnFinisher reports whether the children of an actor get a finisher.

@@ -28,7 +28,7 @@ type Fence struct {
 	Term     lease.Term
 
 	isClosed atomic.Bool
-	writes   atomic.Int32 // in flight
+	writes   atomic.Int32 // the number of writes in flight
 
 	// substitute is the name of an actor that stands in for the name own. Both are set before it starts, or are empty.
 	substitute, own string

@@ -108,7 +108,7 @@ type startContext struct {
 
 // Self implements actor.Context.
 func (c *startContext) Self() *actor.PID {
-	self := c.Context.Self() // that context may be the startContext of another Fence
+	self := c.Context.Self() // the embedded context may be the startContext of another Fence
 	if c.fence == nil || *c.mixin.Provider == nil {
 		return self
 	}

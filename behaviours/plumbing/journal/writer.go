@@ -17,7 +17,7 @@ import (
 // A writer stands between one incarnation of an actor and its provider.
 type writer struct {
 	persistence.ProviderState
-	name       *string // in the actor's Mixin
+	name       *string // the journal's name in the actor's Mixin
 	fences     []func() *Fence
 	flights    *flights
 	isStopping bool // only the actor's turn uses this

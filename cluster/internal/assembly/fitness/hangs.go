@@ -61,7 +61,8 @@ const writePatience = 2 * time.Minute
 func HoldsUnit(down hangs.Hang, self model.Member, order *record.Order, reports []*record.Report, now time.Time) bool {
 	isHeld := func(r *record.Report) bool {
 		isConfirmed := r.Epoch <= order.Stopped[self.Name].Epoch
-		return r.Member == self && r.Instance.String() == down.Instance && r.StopFailed && !isConfirmed
+		isOwn := r.Member == self && r.Instance.String() == down.Instance
+		return isOwn && r.StopFailed && !isConfirmed
 	}
 	return now.Sub(down.Since) >= writePatience && slices.ContainsFunc(reports, isHeld)
 }
