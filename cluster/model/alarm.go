@@ -195,7 +195,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmActorHung, Severity: Warning, Remedy: "correct the code that blocks; restart that member to free what the actor holds"},
 	{
 		Name: AlarmActorDown, Severity: Critical, NeedsOperator: true,
-		Remedy: "restart that member; if the predecessor has ended and the unit that spawns the actor is still there, a restart of that unit is enough",
+		Remedy: "repair the actor's provider, or restart that member",
 	},
 	{Name: AlarmCPUStarved, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
