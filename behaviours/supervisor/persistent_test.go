@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/durationpb"
 
+	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -143,6 +144,21 @@ func TestAnInstanceThatWasAbandonedLeavesItsJournalToItsSuccessor(t *testing.T) 
 	})
 }
 
+// A keeper is a behaviour with one child.
+type keeper struct {
+	genserver.Defaults
+	book *actor.Props
+}
+
+func (k keeper) Init(ctx *genserver.Context) error {
+	_, err := ctx.SpawnNamed(k.book, "book")
+	return err
+}
+
+func belowServer(book *actor.Props) *actor.Props {
+	return genserver.Props(func() genserver.Server { return keeper{book: book} })
+}
+
 func belowSupervisor(book *actor.Props) *actor.Props {
 	return supervisor.Props(supervisor.Spec{Children: []supervisor.Child{{ID: "book", Props: book, Shutdown: supervisor.Infinity}}})
 }
@@ -161,6 +177,7 @@ func TestTheSuccessorOfAnAbandonedChildIsTheOnlyWriterOfItsJournal(t *testing.T)
 		"itself":             {itself, "top/x"},
 		"below a plain one":  {belowPlain, "top/x/book"},
 		"below a middleware": {func(book *actor.Props) *actor.Props { return belowPlain(book).Configure(passOn) }, "top/x/book"},
+		"below a behaviour":  {belowServer, "top/x/book"},
 		"below a supervisor": {belowSupervisor, "top/x/book"},
 		"deep":               {func(book *actor.Props) *actor.Props { return belowPlain(belowSupervisor(belowPlain(book))) }, "top/x/book/book/book"},
 	} {

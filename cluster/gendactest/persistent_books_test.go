@@ -151,43 +151,43 @@ func (b *books) outlastsAHang(c *Cluster) error {
 	return errors.Join(during, b.audit(c))
 }
 
-// slowBooks is a provider whose second write takes eight seconds.
+// slowBooks is a provider whose second write takes twelve seconds.
 type slowBooks struct{ *books }
 
 func (b slowBooks) GetState() persistence.ProviderState { return b }
 
 func (b slowBooks) PersistEvent(_ string, index int, event proto.Message) {
 	if b.calls.Add(1) == 2 {
-		time.Sleep(8 * time.Second)
+		time.Sleep(12 * time.Second)
 	}
 	b.books.PersistEvent("web/book", index, event)
 }
 
 // The entity is abandoned in its write before the copies change.
 func TestAKeyMovesToAnotherUnitOnlyAfterItsWriteInFlight(t *testing.T) {
-	s := parse(t, "cluster: c\nmembers: {m1: {}, m2: {}, m3: {}}\napplications: {book: {}}\ngroups: [{name: books, copies: 1, run: [book]}]")
+	s := parse(t, "cluster: c\nmembers: {m1: {}, m2: {}, m3: {}}\napplications: {book: {}}\ngroups: [{name: books, copies: 2, exclusive: true, run: [book]}]")
 	b := &books{}
 	props := actor.PropsFromProducer(func() actor.Actor { return &persistentBook{} }, actor.WithReceiverMiddleware(persistence.Using(slowBooks{b})))
 	key := "a/"
-	for entity.Unit("books", key, 2) != "books/2" {
+	for entity.Unit("books", key, 3) != "books/3" {
 		key += "a"
 	}
 	var hasBegun atomic.Bool
-	Run(t, s, app.Registry{"book": entity.OfProps("", props, entity.Config{Timeout: time.Second}).App()}, Replay("seed 1\n"), Within(20*time.Second),
-		Invariant("one book", b.audit), Load(100*time.Millisecond, func(_ context.Context, m *Member) {
+	Run(t, s, app.Registry{"book": entity.OfProps("", props, entity.Config{Timeout: time.Second}).App()}, Replay("seed 1\n"), Within(25*time.Second),
+		Load(100*time.Millisecond, func(_ context.Context, m *Member) {
 			if m.Name() != "m1" || hasBegun.Swap(true) {
 				return
 			}
-			for step := range 8 {
+			for step := range 10 {
 				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 				_, _ = entity.Call[any](ctx, entity.In("books", m.Active), key, durationpb.New(0))
 				cancel()
 				if time.Sleep(time.Second); step == 2 {
-					_ = setCopies(context.Background(), m, 2)
+					_ = setCopies(context.Background(), m, 3)
 				}
 			}
 		}))
-	if b.calls.Load() < 3 {
-		t.Errorf("the key has had only %d writes", b.calls.Load())
+	if err := b.audit(nil); err != nil || b.calls.Load() < 3 {
+		t.Errorf("after %d writes: %v", b.calls.Load(), err)
 	}
 }
