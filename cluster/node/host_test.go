@@ -28,7 +28,7 @@ func TestEveryPrivateFieldOfProtoActorIsChecked(t *testing.T) {
 	}
 	slices.Sort(checked)
 	used := matchesIn(t, `(?:field\[.*|\.FieldByName\()"([a-z]\w*)"\)`,
-		"actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go", "behaviours/internal/hostapi/journal.go",
+		"actors/app/internal/hostfields/hostfields.go", "behaviours/internal/hostapi/props.go", "behaviours/internal/hostapi/persistent.go",
 		"behaviours/internal/hostapi/deadletter.go")
 	if !slices.Equal(used, checked) {
 		t.Errorf("%q are used, and %q are checked", used, checked)
