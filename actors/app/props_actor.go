@@ -10,7 +10,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
 
-	"github.com/gendac/gendac/behaviours/plumbing/sched"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -30,6 +29,7 @@ type treeActor struct {
 	isTop       bool          // the top actor, or a worker if that is a pool
 	callee      *callee       // nil unless the Props are those of TakesCalls
 	bornLate    bool          // the tree was stopping at its spawn
+	isJob       bool          // a plain actor has spawned it after the start of the tree, so its Started may be a job
 	isPlain     bool          // the actor has protoactor's default mailbox and dispatcher
 
 	connected  atomic.Bool               // the actor's spawn has returned, or it has started: before that, its mailbox may take no message
@@ -160,20 +160,31 @@ func (a *treeActor) progress() {
 	}
 }
 
-// giveWay waits while the member's heartbeats need the processors. An actor whose lease has ended only stops, and does so at once.
-// It returns the time, which the check of the lease need not read again.
-func (a *treeActor) giveWay() (sched.Handler, time.Time) {
-	gate := a.guard.tree.gate
-	now, isOpen := gate.Look()
-	if !isOpen && !a.guard.isCutOff() {
+// giveWay waits while the member's heartbeats need the processors, if the message is work. An actor whose lease has ended only stops, and does
+// so at once. It returns the time, which the check of the lease need not read again.
+func (a *treeActor) giveWay(msg any) time.Time {
+	lane := &a.guard.tree.lane
+	now, isOpen := lane.Look()
+	if !isOpen && a.isWork(msg) && !a.guard.isCutOff() {
 		a.givesWay.Store(true)
-		gate.Wait()
+		lane.Wait()
 		a.progress()
 		a.givesWay.Store(false)
 		now = time.Now()
 	}
 	a.turnBegan.Store(int64(now.Sub(a.guard.tree.born)))
-	return gate.Begin(), now
+	return now
+}
+
+// isWork is false for the messages by which actors start and stop, since a failover or a supervisor waits for those.
+func (a *treeActor) isWork(msg any) bool {
+	switch msg.(type) {
+	case *actor.Started:
+		return a.isJob && !a.guard.isEnding()
+	case *actor.Stopping, *actor.Stopped, *actor.Restarting, *actor.Terminated, *actor.PoisonPill, *actor.Touch, promotion:
+		return false
+	}
+	return true
 }
 
 // A probedMailbox is any mailbox of an actor of a tree.
@@ -273,12 +284,13 @@ func (a *treeActor) invokeSystem(msg any) {
 		}
 	case *actor.Started, *actor.Stop, *actor.Watch, *actor.Unwatch, *actor.Terminated, *actor.Failure:
 	default: // a continuation of ReenterAfter
-		handler, _ := a.giveWay()
-		defer handler.End()
+		a.giveWay(msg)
 		defer a.guard.tree.stir()
-		if a.guard.tree.abandoned.Load() {
-			return
+		if !a.guard.tree.abandoned.Load() {
+			a.guard.tree.lane.Run(func() { a.ctx.InvokeSystemMessage(msg) })
 		}
+		runtime.KeepAlive(a)
+		return
 	}
 	a.ctx.InvokeSystemMessage(msg)
 	runtime.KeepAlive(a)

@@ -18,6 +18,7 @@ type spawning struct {
 	under    *treeEntry // the tree's role when the spawn began
 	spawner  *treeActor // nil at the top
 	isTop    bool
+	isJob    bool // see treeActor.isJob
 	made     []*treeActor
 	callee   *callee // nil unless the Props are those of TakesCalls
 	panicked any     // what a producer has panicked with
@@ -35,6 +36,7 @@ func (s *spawning) add(c actor.Context) {
 	g := s.guard
 	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.stopping.Load()}
 	a.isRestless.Store(!g.role().stopAwaitsWork.Load())
+	a.isJob = s.isJob
 	a.proc, _ = g.tree.system.ProcessRegistry.Get(a.pid)
 	if unmade, is := c.Actor().(process.Unmade); is {
 		s.panicked = unmade.ProducerPanic()
@@ -108,6 +110,7 @@ func (g *mailGuard) spawnBelow(next actor.SpawnFunc) actor.SpawnFunc {
 		form := g.takeForm(props)
 		s := form.spawning
 		s.spawner = a
+		s.isJob = a != nil && g.role().stopAwaitsWork.Load() && !process.KnowsCalls(a.ctx.Actor())
 		pid, err := next(system, id, form.props, parent)
 		g.tree.spawned(s.made, s.under)
 		if err != nil {

@@ -20,18 +20,19 @@ func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 }
 
 func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	handler, now := a.giveWay()
-	defer handler.End()
-	switch envelope.Message.(type) {
-	case actor.SystemMessage, actor.AutoReceiveMessage:
-		a.receiveLifeCycle(next, c, envelope)
-	case actor.AutoRespond, actor.MessageBatch:
-		a.receiveAutomatic(next, c, envelope, now)
-	case promotion:
-		a.promote(next, c)
-	default:
-		a.receiveWork(next, c, envelope, now)
-	}
+	now := a.giveWay(envelope.Message)
+	a.guard.tree.lane.Run(func() {
+		switch envelope.Message.(type) {
+		case actor.SystemMessage, actor.AutoReceiveMessage:
+			a.receiveLifeCycle(next, c, envelope)
+		case actor.AutoRespond, actor.MessageBatch:
+			a.receiveAutomatic(next, c, envelope, now)
+		case promotion:
+			a.promote(next, c)
+		default:
+			a.receiveWork(next, c, envelope, now)
+		}
+	})
 	if a.isRestless.Load() && a.backlog() <= 0 {
 		a.isRestless.Store(false)
 	}

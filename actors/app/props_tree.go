@@ -17,7 +17,7 @@ import (
 // A tree knows every living actor of one activation, also those that a supervisor has abandoned.
 type tree struct {
 	system *actor.ActorSystem
-	gate   *sched.Gate
+	lane   sched.Lane
 	born   time.Time
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
@@ -38,7 +38,7 @@ type tree struct {
 
 func newTree(system *actor.ActorSystem) *tree {
 	return &tree{
-		system: system, gate: process.GateOf(system), born: time.Now(), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
+		system: system, lane: sched.Lane{Gate: process.GateOf(system)}, born: time.Now(), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
 		actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{},
 	}
 }

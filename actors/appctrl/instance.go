@@ -15,6 +15,7 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/actors/plumbing/health"
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -72,6 +73,7 @@ type instance struct {
 	ended   atomic.Bool
 	watch   *health.Watch // of the role that is entered
 
+	lane      sched.Lane
 	stopwatch *stopwatch // nil until something is timed
 }
 
@@ -83,6 +85,7 @@ func (i *instance) Receive(c actor.Context) {
 	switch msg := c.Message().(type) {
 	case *origin:
 		i.origin = *msg
+		i.lane.Gate = process.GateOf(c.ActorSystem())
 		i.latest.Store(i)
 	case *enter:
 		i.enter(c, msg)
@@ -111,24 +114,32 @@ func (i *instance) Receive(c actor.Context) {
 		c.Send(i.control, exited{Gen: i.born, Reason: "its actor ended"})
 	case *actor.Started, *actor.Restarting, *actor.Terminated:
 	case *doors.Message:
-		_, isRelay := i.app.(Relay)
-		if !isRelay { // the actors behind a relay give way themselves
-			gate := process.GateOf(c.ActorSystem())
-			gate.Wait()
-			defer gate.Begin().End()
-		}
-		take := msg.Take
-		if isRelay && departure.Of(i.ctx).Tree() != nil {
-			take = msg.PassOn
-		}
-		if sent, ok := take(); ok {
-			i.deliver(c, sent, msg)
-		}
-		msg.Done()
+		i.receiveThrough(c, msg)
 	default:
 		i.deliver(c, msg, nil)
 	}
 	runtime.KeepAlive(i) // so that a stack shows the receiver
+}
+
+// receiveThrough takes a message of the door.
+func (i *instance) receiveThrough(c actor.Context, msg *doors.Message) {
+	defer msg.Done()
+	_, isRelay := i.app.(Relay)
+	take := msg.Take
+	if isRelay && departure.Of(i.ctx).Tree() != nil {
+		take = msg.PassOn
+	}
+	deliver := func() {
+		if sent, ok := take(); ok {
+			i.deliver(c, sent, msg)
+		}
+	}
+	if isRelay { // the actors behind a relay give way themselves
+		deliver()
+		return
+	}
+	i.lane.Wait()
+	i.lane.Run(deliver)
 }
 
 func (i *instance) enter(c actor.Context, msg *enter) {

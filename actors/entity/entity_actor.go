@@ -87,12 +87,12 @@ func (e *Entity) detach() {
 // middleware stands before the actors of all entities.
 func middleware(next actor.ReceiverFunc) actor.ReceiverFunc {
 	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-		(*Entity)(c.Get(extensionID).(*extension)).receive(next, c, envelope)
+		e := (*Entity)(c.Get(extensionID).(*extension))
+		e.slot.giveWay(func() { e.receive(next, c, envelope) })
 	}
 }
 
 func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	defer e.slot.giveWay().End()
 	switch envelope.Message.(type) {
 	case *actor.Started:
 		next(c, envelope)

@@ -110,8 +110,7 @@ func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err 
 		j.MayAnswer, j.Interleaves = true, true
 		j.Continuations++
 	}
-	c.reenterAfter(c.Context, f, func(result any, err error) {
-		defer e.slot.giveWay().End()
+	resume := func(result any, err error) {
 		if e.isEnding() || e.slot.abandoned.Load() {
 			return
 		}
@@ -126,5 +125,6 @@ func (c *actorContext[Future]) ReenterAfter(f Future, then func(result any, err 
 			j.Continuations--
 		}
 		e.handled()
-	})
+	}
+	c.reenterAfter(c.Context, f, func(result any, err error) { e.slot.giveWay(func() { resume(result, err) }) })
 }

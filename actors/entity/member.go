@@ -43,7 +43,7 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 	m := members.all[system]
 	if m == nil {
 		m = &member{system: system, groups: map[string]*localGroup{}, stuck: map[Address][]stuckActor{}}
-		m.runnable.gate = process.GateOf(system)
+		m.runnable.lane.Gate = process.GateOf(system)
 		members.all[system] = m
 	}
 	f(m)

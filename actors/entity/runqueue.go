@@ -12,7 +12,7 @@ import (
 // Invariant: while a slot waits in the queue, a spare goroutine has been started that has not taken one yet. So a slot that blocks holds
 // up no other, and idle processors join in. A goroutine ends when it finds the queue empty.
 type runQueue struct {
-	gate        *sched.Gate
+	lane        sched.Lane
 	mu          sync.Mutex
 	first, last *slot // linked by slot.behind
 	hasSpare    bool
@@ -32,7 +32,7 @@ func (q *runQueue) add(s *slot) {
 
 // take returns the next slot, or nil. isSpare says that the goroutine asks for the first time.
 func (q *runQueue) take(isSpare bool) *slot {
-	q.gate.Wait()
+	q.lane.Wait()
 	q.mu.Lock()
 	if isSpare {
 		q.hasSpare = false
@@ -71,15 +71,16 @@ func (q *runQueue) work() {
 	}
 }
 
-// giveWay comes before each callback, since many slots may have waited for the store together. The wait is not part of the callback's time.
-func (s *slot) giveWay() sched.Handler {
-	gate := s.unit.member.runnable.gate
-	if !gate.IsOpen() && s.running.Load() {
+// giveWay runs a callback after a wait at the gate, since many slots may have waited for the store together. The wait is not part of the
+// callback's time.
+func (s *slot) giveWay(callback func()) {
+	lane := &s.unit.member.runnable.lane
+	if _, isOpen := lane.Look(); !isOpen && s.running.Load() {
 		s.stopClock()
-		gate.Wait()
+		lane.Wait()
 		s.startClock()
 	}
-	return gate.Begin()
+	lane.Run(callback)
 }
 
 // grow enlarges the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.

@@ -15,9 +15,9 @@ func TestAHoldIsShortIfTheStacksAreTooManyToRead(t *testing.T) {
 		idle.Go(func() { <-over })
 	}
 	for held, holds := range map[time.Duration]bool{blindHold / 2: true, blindHold: false} {
-		open := checkedAllowance(round{delay: 100 * time.Millisecond, handlers: 10, processors: 1, lease: time.Second, held: held})
-		if (open == 0) != holds {
-			t.Errorf("after %v, handlers may begin for %v", held, open)
+		v := checkedVerdict(round{delay: 100 * time.Millisecond, handlers: []int{10}, processors: 1, lease: time.Second, held: held}, []*Lane{{}})
+		if v.holdsAny() != holds {
+			t.Errorf("after %v, the verdict is %+v", held, v)
 		}
 	}
 }

@@ -12,25 +12,62 @@ const (
 	holdDivisor = 16
 	riskDivisor = 8
 
-	// maxHold is the longest time for which long handlers keep all others from beginning.
+	// heavyDivisor gives the part of the delay from which a single lane counts as its cause.
+	heavyDivisor = 8
+
+	// maxHold is the longest time for which long handlers keep others from beginning.
 	maxHold = 30 * time.Second
 )
 
 // A round is one pass of the probe through the run queue.
 type round struct {
 	delay time.Duration
-	// handlers counts those that have begun since the process was last calm, and have not ended. They may compute or wait.
-	handlers   int
+	// handlers counts, for each lane, those that may compute.
+	handlers   []int
 	processors int
 	lease      time.Duration
-	// held is for how long no handler could begin before this round ended.
+	// held is for how long handlers have been held back before this round ended.
 	held time.Duration
 }
 
-// allowance returns for how long handlers may begin before the next probe starts. Zero holds them back for another round.
-func allowance(r round) time.Duration {
+// A verdict says which handlers may begin after a round.
+type verdict struct {
+	// open is for how long handlers may begin before the next probe starts. Zero holds all of them back for another round.
+	open time.Duration
+	// heavy are the indexes of the lanes that are held back for another round in any case.
+	heavy []int
+}
+
+func (v verdict) holdsAny() bool { return v.open == 0 || len(v.heavy) > 0 }
+
+// judge holds back the lanes that cause a delay which is near to what the lease bears. If many lanes share in it, all are held back.
+func judge(r round) verdict {
+	all := 0
+	for _, n := range r.handlers {
+		all += n
+	}
+	if open := r.allowance(all); open > 0 {
+		return verdict{open: open}
+	}
+	var v verdict
+	for lane, n := range r.handlers {
+		if n > r.processors && r.delayBy(n) >= r.delay/heavyDivisor {
+			v.heavy, all = append(v.heavy, lane), all-n
+		}
+	}
+	v.open = r.allowance(all)
+	return v
+}
+
+// delayBy returns the delay that a number of handlers cause if all of them compute.
+func (r round) delayBy(handlers int) time.Duration {
+	return 2 * slice * time.Duration(handlers) / time.Duration(r.processors)
+}
+
+// allowance returns for how long further handlers may begin beside a number of running ones.
+func (r round) allowance(handlers int) time.Duration {
 	limit := max(r.lease/holdDivisor, 2*calmBelow)
-	ours := 2 * slice * time.Duration(r.handlers) / time.Duration(r.processors)
+	ours := r.delayBy(handlers)
 	if r.delay >= limit && ours >= r.delay/2 && r.held < maxHold {
 		return 0
 	}

@@ -5,7 +5,8 @@
 //  1. While handlers begin, a probe goes through the run queue every few milliseconds. Without handlers, nothing runs.
 //  2. While the probe is overdue, no handler begins. Those that wait go on one by one, in their order.
 //  3. After each probe, handlers may begin again: the longer, the more of its delay was due to goroutines that are not ours.
-//  4. Only if handlers that still compute bring the delay near to what the lease bears do the others wait for further rounds.
+//  4. Only if handlers that still compute bring the delay near to what the lease bears do others wait for further rounds: those of the
+//     same Lane, if one application is the cause.
 package sched
 
 import (
@@ -21,8 +22,8 @@ type Gate struct {
 	lease atomic.Pointer[func() time.Duration]
 	// openUntil is the time on the clock until which a handler may begin without a look at the fields below.
 	openUntil atomic.Int64
-	// running counts the handlers for round.handlers. It is nil while the process is calm.
-	running atomic.Pointer[atomic.Int64]
+	// census is nil while the process is calm.
+	census atomic.Pointer[census]
 	// yield replaces runtime.Gosched in tests.
 	yield func()
 
@@ -31,6 +32,8 @@ type Gate struct {
 	probeBegan time.Time
 	// waiting has a channel for each handler that waits, the oldest first. Only the oldest is ever woken.
 	waiting []chan struct{}
+	// held are the lanes that are held back.
+	held []*Lane
 	// delays are those of the latest rounds, the latest first.
 	delays [3]time.Duration
 	strain Strain
@@ -47,18 +50,11 @@ func (g *Gate) Protect(lease func() time.Duration) {
 	g.lease.Store(&lease)
 }
 
-// IsOpen reports whether Wait would return at once.
-func (g *Gate) IsOpen() bool { return g.lease.Load() == nil || clock() < g.openUntil.Load() }
+func (g *Gate) isOpenAt(at int64) bool { return g.lease.Load() == nil || at < g.openUntil.Load() }
 
-// Look is IsOpen, and returns the time that it has read.
-func (g *Gate) Look() (now time.Time, isOpen bool) {
-	at := clock()
-	return processStart.Add(time.Duration(at)), g.lease.Load() == nil || at < g.openUntil.Load()
-}
-
-// Wait returns when a handler may begin.
-func (g *Gate) Wait() {
-	if g.IsOpen() {
+// wait returns when a handler may begin, unless its lane is held back.
+func (g *Gate) wait() {
+	if g.isOpenAt(clock()) {
 		return
 	}
 	g.mu.Lock()
@@ -75,25 +71,6 @@ func (g *Gate) Wait() {
 	}
 	g.waiting = g.waiting[1:]
 	g.wakeOldest()
-}
-
-// A Handler is one run of a user's code.
-type Handler struct{ running *atomic.Int64 }
-
-// Begin counts a handler until its End.
-func (g *Gate) Begin() Handler {
-	running := g.running.Load()
-	if running != nil {
-		running.Add(1)
-	}
-	return Handler{running}
-}
-
-// End follows Begin.
-func (h Handler) End() {
-	if h.running != nil {
-		h.running.Add(-1)
-	}
 }
 
 // admits starts a probe if one is due. It is called with mu held.
@@ -118,7 +95,7 @@ func (g *Gate) wakeOldest() {
 	}
 }
 
-// probe goes through the run queue until handlers may begin again.
+// probe goes through the run queue until all handlers may begin again.
 func (g *Gate) probe(began time.Time) {
 	yield := g.yield
 	if yield == nil {
@@ -138,24 +115,40 @@ func (g *Gate) endRound(heldSince time.Time) (isOpen bool) {
 	r.delay, r.held = now.Sub(g.probeBegan), now.Sub(heldSince)
 	g.delays = [...]time.Duration{r.delay, g.delays[0], g.delays[1]}
 	g.strain = g.strain.with(slices.Min(g.delays[:]), r.lease, now)
-	switch running := g.running.Load(); {
+	var lanes []*Lane
+	switch c := g.census.Load(); {
 	case slices.Max(g.delays[:]) < calmBelow:
-		g.running.Store(nil)
-	case running == nil:
-		g.running.Store(new(atomic.Int64))
+		g.census.Store(nil)
+	case c == nil:
+		g.census.Store(&census{})
 	default:
-		r.handlers = int(running.Load())
+		lanes, r.handlers = c.running()
 	}
 	r.delay = slices.Max(g.delays[:]) // one round can be lucky, since Go's run queue is not quite in order
-	open := checkedAllowance(r)
-	if open == 0 {
-		g.probeBegan = now
-		return false
-	}
+	v := checkedVerdict(r, lanes)
+	g.holdOnly(lanes, v.heavy)
 	g.probeBegan = time.Time{}
-	g.openUntil.Store(clock() + int64(open))
-	g.wakeOldest()
-	return true
+	if v.holdsAny() {
+		g.probeBegan = now
+	}
+	if v.open > 0 {
+		g.openUntil.Store(clock() + int64(v.open))
+		g.wakeOldest()
+	}
+	return !v.holdsAny()
+}
+
+// holdOnly holds back the lanes at some indexes, and lets all others go on. It is called with mu held.
+func (g *Gate) holdOnly(lanes []*Lane, heavy []int) {
+	former := g.held
+	g.held = nil
+	for _, at := range heavy {
+		lanes[at].setHeld(true)
+		g.held = append(g.held, lanes[at])
+	}
+	for _, l := range former {
+		l.setHeld(slices.Contains(g.held, l))
+	}
 }
 
 func (g *Gate) leaseTime() time.Duration {

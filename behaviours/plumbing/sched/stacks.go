@@ -2,9 +2,9 @@ package sched
 
 import (
 	"bytes"
-	"math"
 	"regexp"
 	"runtime"
+	"strconv"
 	"sync/atomic"
 	"time"
 )
@@ -21,41 +21,50 @@ const blindHold = time.Second
 
 var (
 	parked = regexp.MustCompile(`^goroutine [^[]*\[(chan |select|sync\.|sleep|IO wait|syscall)`)
-	// inHandler matches the stack of any actor's or entity's turn.
-	inHandler = regexp.MustCompile(`/actor\.\(\*actorContext\)|/actors/entity\.`)
-	nextLook  atomic.Int64 // on the clock
+	// inLane finds the receiver of Lane.Run in a stack.
+	inLane   = regexp.MustCompile(`sched\.\(\*Lane\)\.Run\(0x([0-9a-f]+)`)
+	nextLook atomic.Int64 // on the clock
 	// mayCompute is replaced in tests.
 	mayCompute = lookAtStacks
 )
 
-// checkedAllowance is allowance, but holds nothing back for handlers that only wait: they may wait for one that has yet to begin.
-func checkedAllowance(r round) time.Duration {
-	if allowance(r) == 0 {
-		if runtime.NumGoroutine() > mostStacks && r.held >= blindHold {
-			return slice
-		}
-		r.handlers = min(r.handlers, mayCompute())
+// checkedVerdict is judge, but holds nothing back for handlers that only wait: they may wait for one that has yet to begin.
+func checkedVerdict(r round, lanes []*Lane) verdict {
+	if v := judge(r); !v.holdsAny() {
+		return v
 	}
-	return allowance(r)
+	if runtime.NumGoroutine() > mostStacks && r.held >= blindHold {
+		return verdict{open: slice}
+	}
+	if computing := mayCompute(); computing != nil {
+		for at, l := range lanes {
+			r.handlers[at] = min(r.handlers[at], computing[l.address()])
+		}
+	}
+	return judge(r)
 }
 
-// lookAtStacks returns the most handlers of the process that compute now; math.MaxInt if it costs too much to find out.
-func lookAtStacks() int {
+// lookAtStacks returns how many handlers compute now, by the address of their lane. It returns nil if it costs too much to find out.
+func lookAtStacks() map[uintptr]int {
 	goroutines := runtime.NumGoroutine()
 	if goroutines > mostStacks || clock() < nextLook.Load() {
-		return math.MaxInt
+		return nil
 	}
 	stacks := make([]byte, goroutines*bytesPerStack)
 	began := clock()
 	size := runtime.Stack(stacks, true)
 	nextLook.Store(began + restPerLook*min(clock()-began, int64(5*slice))) // a longer time was mostly spent in the run queue
 	if size == len(stacks) {
-		return math.MaxInt
+		return nil
 	}
-	computing := 0
+	computing := map[uintptr]int{}
 	for stack := range bytes.SplitSeq(stacks[:size], []byte("\n\n")) {
-		if !parked.Match(stack) && inHandler.Match(stack) {
-			computing++
+		if parked.Match(stack) {
+			continue
+		}
+		if found := inLane.FindSubmatch(stack); found != nil {
+			address, _ := strconv.ParseUint(string(found[1]), 16, 64)
+			computing[uintptr(address)]++
 		}
 	}
 	return computing

@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -11,30 +12,40 @@ import (
 func TestOnlyHandlersThatComputeHoldOthers(t *testing.T) {
 	system := actor.NewActorSystem()
 	defer system.Shutdown()
-	for _, computes := range []bool{false, true} {
-		var begun sync.WaitGroup
+	var begun sync.WaitGroup
+	spawn := func(computes bool, run func(handler func())) {
 		for range 4 {
 			begun.Add(1)
 			system.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
 				if _, is := c.Message().(*actor.Started); is {
-					begun.Done()
-					for computes && t.Context().Err() == nil {
-						clock()
-					}
-					<-t.Context().Done()
+					run(func() {
+						begun.Done()
+						for computes && t.Context().Err() == nil {
+							clock()
+						}
+						<-t.Context().Done()
+					})
 				}
 			}))
 		}
+	}
+	awaitHeld := func(when string, lanes []*Lane, want []int) {
 		begun.Wait()
 		for end := time.Now().Add(time.Minute); ; time.Sleep(ms) { // a handler that has begun may not wait yet
 			nextLook.Store(0)
-			open := checkedAllowance(round{delay: 80 * ms, handlers: 4, processors: 1, lease: time.Second})
-			if (open == 0) == computes {
-				break
+			v := checkedVerdict(round{delay: 80 * ms, handlers: slices.Repeat([]int{4}, len(lanes)), processors: 1, lease: time.Second}, lanes)
+			if v.open > 0 && slices.Equal(v.heavy, want) {
+				return
 			}
 			if time.Now().After(end) {
-				t.Fatalf("the handlers compute: %t, and the gate opens for %v", computes, open)
+				t.Fatalf("%s: %+v", when, v)
 			}
 		}
 	}
+	waits, computes := &Lane{Gate: &Gate{}}, &Lane{Gate: &Gate{}}
+	spawn(false, waits.Run)
+	spawn(true, func(handler func()) { handler() })
+	awaitHeld("beside busy actors that are not ours", []*Lane{waits}, nil)
+	spawn(true, computes.Run)
+	awaitHeld("beside another application", []*Lane{waits, computes}, []int{1})
 }

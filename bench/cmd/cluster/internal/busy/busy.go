@@ -31,6 +31,7 @@ var rows = map[string]row{
 	"children": {tree: burst{Children: 2000, Messages: 1, Each: time.Millisecond}},
 	"backlogs": {tree: burst{Children: 20, Messages: 50, Each: 5 * time.Millisecond}},
 	"long":     {tree: burst{Children: 20, Messages: 1, Each: 250 * time.Millisecond}},
+	"batch":    {tree: burst{Children: 160, Messages: 1, Each: 300 * time.Millisecond}},
 	"entities": {clients: 800, url: func(c cluster, pair *child, client int) string {
 		return fmt.Sprintf("%s/deposit/%d/1/%v", c[servers[client%len(servers)]].RunAddr, client, pair.Work)
 	}},

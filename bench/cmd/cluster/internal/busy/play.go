@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -97,7 +98,7 @@ func (r run) bear(ctx context.Context) (err error) {
 		base, rate := r.call(ctx, few, r.length/4), r.call(ctx, r.clients, r.length)
 		fmt.Fprintf(r.out, "  answers a second: %.0f for %d clients, %.0f for %d (%.2f)\n", base, few, rate, r.clients, rate/base)
 	} else {
-		err = errors.Join(err, r.compareTree(ctx))
+		err = errors.Join(err, r.besideNeighbours(ctx, r.compareTree))
 	}
 	elections := term() - firstTerm
 	lost, moves := r.cluster.lostLeases()-lost, len(r.cluster.activations())-activations
@@ -128,6 +129,36 @@ func (r run) call(ctx context.Context, clients int, length time.Duration) float6
 	}
 	all.Wait()
 	return float64(answers.Load()) / length.Seconds()
+}
+
+// neighboursWait is the longest time for which the load of the pair may hold up a call to an entity.
+const neighboursWait = 5 * time.Second
+
+// besideNeighbours calls entities during a scene, with enough keys to reach each worker.
+func (r run) besideNeighbours(ctx context.Context, scene func(context.Context) error) error {
+	calling, stop := context.WithCancel(ctx)
+	waits := make([]time.Duration, 8)
+	var callers sync.WaitGroup
+	for key := range waits {
+		callers.Go(func() {
+			for answered := time.Now(); calling.Err() == nil; time.Sleep(200 * time.Millisecond) {
+				_, err := get(calling, fmt.Sprintf("%s/deposit/%d/1/0", r.cluster[servers[0]].RunAddr, key))
+				waits[key] = max(waits[key], time.Since(answered))
+				if err == nil {
+					answered = time.Now()
+				}
+			}
+		})
+	}
+	err := scene(ctx)
+	stop()
+	callers.Wait()
+	longest := slices.Max(waits)
+	fmt.Fprintf(r.out, "  the longest time without an answer of an entity: %.1f s\n", longest.Seconds())
+	if longest > neighboursWait {
+		return errors.Join(err, errors.New("the pair has held up another application"))
+	}
+	return err
 }
 
 func (r run) compareTree(ctx context.Context) error {
