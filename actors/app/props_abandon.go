@@ -47,7 +47,7 @@ func (g *mailGuard) abandon(how string) error {
 	}
 	g.journals().Close()
 	g.tree.halt()
-	g.tree.abandoned.Store(true)
+	g.tree.reach(abandoned)
 	busy := g.tree.busy()
 	who, stack := g.blockerOf(busy)
 	why := who + " " + how
@@ -74,7 +74,7 @@ func (g *mailGuard) journals() *journal.Fence { return &g.role().departure.Journ
 
 // stillHangs reports whether the tree is abandoned, and something of it still runs.
 func (g *mailGuard) stillHangs() bool {
-	if !g.tree.abandoned.Load() {
+	if !g.tree.has(abandoned) {
 		return false
 	}
 	select {

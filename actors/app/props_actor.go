@@ -85,7 +85,7 @@ func (a *treeActor) recipient(msg any) actor.Process {
 	switch {
 	case !a.ended.Load():
 		return a.proc
-	case t.halted.Load() && staysInTree(msg):
+	case t.has(halted) && staysInTree(msg):
 		return t.system.DeadLetter
 	}
 	next, _ := t.system.ProcessRegistry.Get(a.pid)
@@ -176,7 +176,7 @@ func (a *treeActor) giveWay(msg any) time.Time {
 	return now
 }
 
-// isWork is false for the messages by which actors start and stop, since a failover or a supervisor waits for those.
+// isWork is false for the messages by which actors start and stop, and for those of a supervisor. A failover waits for them.
 func (a *treeActor) isWork(msg any) bool {
 	switch msg.(type) {
 	case *actor.Started:
@@ -184,7 +184,8 @@ func (a *treeActor) isWork(msg any) bool {
 	case *actor.Stopping, *actor.Stopped, *actor.Restarting, *actor.Terminated, *actor.PoisonPill, *actor.Touch, promotion:
 		return false
 	}
-	return true
+	_, isSupervisor := process.HostOf(a.ctx.Actor()).(restarter)
+	return !isSupervisor
 }
 
 // A probedMailbox is any mailbox of an actor of a tree.
@@ -286,7 +287,7 @@ func (a *treeActor) invokeSystem(msg any) {
 	default: // a continuation of ReenterAfter
 		a.giveWay(msg)
 		defer a.guard.tree.stir()
-		if !a.guard.tree.abandoned.Load() {
+		if !a.guard.tree.has(abandoned) {
 			a.guard.tree.lane.Run(func() { a.ctx.InvokeSystemMessage(msg) })
 		}
 		runtime.KeepAlive(a)

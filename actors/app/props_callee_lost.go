@@ -22,7 +22,7 @@ func (g *mailGuard) awaitCallee(lost *callee) {
 	var waited atomic.Int64
 	var look func()
 	look = func() {
-		if g.route.present() != lost || g.tree.stopping.Load() {
+		if g.route.present() != lost || g.tree.has(stopping) {
 			return
 		}
 		id := lost.pid.GetId()

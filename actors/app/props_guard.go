@@ -77,18 +77,18 @@ func (g *mailGuard) role() *Context { return g.entry.Load().role }
 func (g *mailGuard) serves() bool {
 	role := g.role()
 	hasRole := role.Role() == Standby || role.Active()
-	return hasRole && !g.tree.stopping.Load() && g.failure() == nil
+	return hasRole && !g.tree.has(stopping) && g.failure() == nil
 }
 
 // isCutOff reports whether a successor may run.
 func (g *mailGuard) isCutOff() bool { return g.isCutOffAt(time.Now()) }
 
 func (g *mailGuard) isCutOffAt(now time.Time) bool {
-	return g.tree.abandoned.Load() || leaseEndedAt(g.role(), now)
+	return g.tree.has(abandoned) || leaseEndedAt(g.role(), now)
 }
 
 // isEnding reports whether the tree has failed, or has been told to stop.
-func (g *mailGuard) isEnding() bool { return g.failure() != nil || g.tree.stopping.Load() }
+func (g *mailGuard) isEnding() bool { return g.failure() != nil || g.tree.has(stopping) }
 
 // isOnItsWayOut reports whether the tree is ending, or its role is.
 func (g *mailGuard) isOnItsWayOut() bool {

@@ -50,7 +50,7 @@ func HandOver(c actor.Context, state []byte) {
 		return
 	}
 	place := a.place()
-	a.hasHandedOver = a.guard.tree.stopping.Load()
+	a.hasHandedOver = a.guard.tree.has(stopping)
 	h := &a.guard.entry.Load().handovers
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -79,7 +79,7 @@ func (h *handovers) forSuccessor() (state []byte, incomplete string) {
 
 // notePanicInStop notes that an actor of a tree that stops may not have come to its HandOver.
 func (a *treeActor) notePanicInStop() {
-	if a.guard.tree.stopping.Load() && !a.hasHandedOver {
+	if a.guard.tree.has(stopping) && !a.hasHandedOver {
 		a.guard.role().departure.LostHandover.Store(new("actor " + a.pid.GetId() + " has panicked in its stop, before any handover"))
 	}
 }

@@ -34,7 +34,7 @@ func (s *spawning) inherit(props *actor.Props) {
 
 func (s *spawning) add(c actor.Context) {
 	g := s.guard
-	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.stopping.Load()}
+	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.has(stopping)}
 	a.isRestless.Store(!g.role().stopAwaitsWork.Load())
 	a.isJob = s.isJob
 	a.proc, _ = g.tree.system.ProcessRegistry.Get(a.pid)
@@ -85,7 +85,7 @@ const unbornSuffix = "~unborn"
 
 // maySpawn keeps a tree from growing on its way out. During an orderly stop an actor may still spawn a helper, which may spawn nothing.
 func (a *treeActor) maySpawn() bool {
-	treeIsOver := a.guard.tree.halted.Load() || a.guard.isCutOff()
+	treeIsOver := a.guard.tree.has(halted) || a.guard.isCutOff()
 	return !treeIsOver && !a.bornLate && !a.childless.Load()
 }
 

@@ -47,7 +47,7 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 	defer a.hideName()
 	switch msg := envelope.Message.(type) {
 	case *actor.Started:
-		if !a.connected.Swap(true) && g.tree.halted.Load() { // a restarted router makes workers long after its spawn has returned
+		if !a.connected.Swap(true) && g.tree.has(halted) { // a restarted router makes workers long after its spawn has returned
 			a.proc.Stop(a.pid)
 		}
 		if a.isTop && g.failure() != nil {

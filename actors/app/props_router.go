@@ -32,7 +32,7 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 	}
 	t.routers = append(t.routers, r)
 	t.mu.Unlock()
-	if t.halted.Load() {
+	if t.has(halted) {
 		r.halt()
 	}
 	return r.isTied()
@@ -58,7 +58,7 @@ func (r *treeRouter) isTied() bool {
 
 func (r *treeRouter) recipient(msg any) actor.Process {
 	switch t := r.guard.tree; {
-	case t.halted.Load() && staysInTree(msg) && r.holder() != r.proc:
+	case t.has(halted) && staysInTree(msg) && r.holder() != r.proc:
 		return t.system.DeadLetter
 	case r.isTied():
 		return r.proc

@@ -23,7 +23,7 @@ type posted struct {
 func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {
 	top := g.plainTop.Load()
 	_, isBatch := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch) // the mailbox unpacks it
-	if top == nil || isBatch || g.tree.stopping.Load() || g.route.hasCallee.Load() {
+	if top == nil || isBatch || g.tree.has(stopping) || g.route.hasCallee.Load() {
 		return false
 	}
 	p := &posted{envelope: *actor.WrapEnvelope(envelope), stamp: stamp}

@@ -51,7 +51,7 @@ func treeBehind(pid *actor.PID) (instance string, isStopping bool) {
 	switch g := guardBehind(pid); {
 	case g == nil:
 		return "", false
-	case g.tree.stopping.Load():
+	case g.tree.has(stopping):
 		return "", true
 	default:
 		return g.role().Instance(), false

@@ -68,7 +68,7 @@ func (g *mailGuard) hangs(s stall, limits stopLimits) bool {
 func (g *mailGuard) end() error {
 	began, limits := time.Now(), g.stopLimits()
 	inOrder, within := stopTimes(limits.timeout, limits.hangAfter)
-	isRetry := g.tree.stopping.Swap(true)
+	isRetry := !g.tree.reach(stopping)
 	ordered, giveUpOrder := context.WithTimeout(context.Background(), inOrder+workFirst)
 	defer giveUpOrder()
 	g.role().departure.Overtime.Store(0)
@@ -95,7 +95,7 @@ func (g *mailGuard) end() error {
 			return g.abandon(fmt.Sprintf("has not ended within %v", within))
 		case <-look.C:
 		}
-		wasHalted := g.tree.halted.Load()
+		wasHalted := g.tree.has(halted)
 		busy := g.tree.busy()
 		hangs := func(s stall) bool { return g.hangs(s, limits) }
 		switch {

@@ -21,10 +21,8 @@ type tree struct {
 	born   time.Time
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
-	stopping  atomic.Bool // the top actor has been told to stop
-	halted    atomic.Bool // every actor has been told to stop; set with mu held
-	abandoned atomic.Bool // nobody waits for the actors any more
-	isQuiet   atomic.Bool // no actor has finished a message since isAtRest began
+	phase   atomic.Uint32 // a treePhase; halted is reached with mu held
+	isQuiet atomic.Bool   // no actor has finished a message since isAtRest began
 	// stirred is signalled when isQuiet becomes false.
 	stirred chan struct{}
 	backlog atomic.Pointer[backlog] // nil unless a planned stop has found the tree busy
@@ -60,7 +58,7 @@ func (t *tree) add(a *treeActor) {
 func (t *tree) spawned(made []*treeActor, under *treeEntry) {
 	for _, a := range made {
 		a.connected.Store(true)
-		if t.halted.Load() {
+		if t.has(halted) {
 			a.proc.Stop(a.pid)
 		} else if a.guard.entry.Load() != under {
 			a.proc.SendUserMessage(a.pid, promotion{})
@@ -71,7 +69,7 @@ func (t *tree) spawned(made []*treeActor, under *treeEntry) {
 // halt stops every actor after its present message, without waiting for another. Parents are told first, so that they restart nothing.
 func (t *tree) halt() {
 	t.mu.Lock()
-	wasHalted := t.halted.Swap(true)
+	wasHalted := !t.reach(halted)
 	routers := slices.Clone(t.routers)
 	t.closeIfEmpty()
 	t.mu.Unlock()
@@ -115,7 +113,7 @@ func (t *tree) closeIfEmpty() {
 	select {
 	case <-t.empty:
 	default:
-		if t.halted.Load() && len(t.actors) == 0 {
+		if t.has(halted) && len(t.actors) == 0 {
 			close(t.empty)
 		}
 	}
@@ -139,7 +137,7 @@ func (t *tree) remove(a *treeActor) {
 		return
 	}
 	wasLast := a.guard.route.leave(a.callee)
-	if wasLast && !t.stopping.Load() {
+	if wasLast && !t.has(stopping) {
 		a.guard.awaitCallee(a.callee)
 	}
 }

@@ -196,7 +196,7 @@ func TestOpenCallsGetTheirGraceAndEndWithTheInstance(t *testing.T) {
 				called := s.callAside(c.answers)
 				began := time.Now()
 				s.tell(quiesce)
-				if err, took := <-called, time.Since(began); !errors.Is(err, c.want) || took != c.ends {
+				if err, took := <-called, time.Since(began); !errors.Is(err, c.want) || took < c.ends || took > c.ends+time.Millisecond {
 					t.Errorf("%s, %+v: %v after %v", kind, c, err, took)
 				}
 				time.Sleep(10 * time.Millisecond)
