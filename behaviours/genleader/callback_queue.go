@@ -115,7 +115,8 @@ func (s *shell) runCallbacks() {
 func (s *shell) refuse(a *ask) {
 	if a.cast {
 		s.group.inbox.dropped.Add(1)
-		return
 	}
-	s.said(handled{term: a.term, from: a.from, answer: Answer{refusal: ErrOverloaded}})
+	if a.wantsAnswer() {
+		s.said(handled{term: a.term, from: a.from, answer: Answer{refusal: ErrOverloaded}})
+	}
 }
