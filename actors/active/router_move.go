@@ -182,6 +182,14 @@ func (r *router) confirm(at location) {
 	r.mu.Lock()
 	r.unconfirmed = location{}
 	r.mu.Unlock()
+	silence := time.AfterFunc(collectWithin, func() { // further messages wait here, where a successor can get them
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if r.open == at {
+			r.open = location{}
+		}
+	})
+	defer silence.Stop()
 	if doors.Knock(r.life, r.target.system, r.target.doorAt(at)).Stands() {
 		return
 	}

@@ -39,6 +39,8 @@ type treeActor struct {
 	ended      atomic.Bool
 	givesWay   atomic.Bool // the actor waits at the gate, which is no hang
 	evicted    atomic.Bool // the actor's name has gone to a later instance
+	// isStarting is true while the actor handles *actor.Started or *Promoted.
+	isStarting atomic.Bool
 	// isOwing is true while a planned stop knows of accepted work that the actor has not finished.
 	isOwing atomic.Bool
 	// isRestless is true for an actor of the tree's start whose mailbox has not been empty after any message, as that of a poller.

@@ -12,10 +12,11 @@ import (
 //
 //  1. Accepted is what the actors handle or have in their mailboxes when the backlog begins.
 //  2. So is all that the handler of an accepted message sends within the tree, unless that goes round in a circle, as the polls of a poller
-//     do. With Actor.FinishBacklog a circle counts too.
+//     do. With Actor.FinishBacklog a circle counts too, and so it does while more messages are in it than a poller has.
 //  3. Any other message is a stray. Timers, goroutines and other applications send those for as long as the role lasts.
 //  4. If the strays of an actor cease, they may have come from the goroutines of a handler. They are accepted, once for each actor.
-//  5. A message that comes again and again is a tick. Its copies among the accepted messages are skipped, and are no loss.
+//  5. A stray that comes again and again, or has nothing but a time, is a tick. While ticks come at least as fast as the actor handles
+//     messages, they keep its mailbox filled. Those among the accepted messages are then skipped, and are no loss.
 //  6. When the backlog is closed, the accepted messages that are left become dead letters, and count as lost.
 
 // A backlog follows the accepted work of a tree that has not come to rest in a planned stop.
@@ -45,8 +46,10 @@ type queue struct {
 	isProbed   bool                   // a probe is on its way
 	turn       *step                  // the accepted message that the actor handles; nil if there is none
 	isInherent bool                   // the actor is still in the message that it handled at the beginning
-	stray      any                    // the latest stray
-	tick       any                    // a stray that has come again
+	hasStrays  bool                   // a stray has come
+	circled    int                    // the strays that handlers of accepted messages have sent, since the actor's messages were last accepted
+	ticks      int                    // the strays that are ticks
+	skipped    int                    // the ticks that were skipped
 	isPoller   bool                   // the latest stray is one with which the actor keeps itself busy
 	hadStrays  bool                   // the actor's strays have been accepted
 }
@@ -74,7 +77,7 @@ func (b *backlog) accept(actors []*treeActor) {
 		q := b.queueOf(a)
 		q.isInherent = q.taken == q.finished
 		q.acceptedTo = q.taken + max(a.backlog(), 0)
-		q.dueTo = q.acceptedTo
+		q.dueTo, q.circled = q.acceptedTo, 0
 		if q.turn == nil {
 			q.turn = &step{actor: a}
 		}
@@ -139,7 +142,9 @@ func (b *backlog) skips(a *treeActor, msg any) bool {
 	switch {
 	case q.turn == nil:
 		return false
-	case q.taken <= q.acceptedTo && isSame(bodyOf(msg), q.tick):
+	case q.taken <= q.acceptedTo && q.isSurplusTick(bodyOf(msg)):
+		q.skipped++
+		b.guard.dropped.Add(1)
 		return true
 	case b.isClosed:
 		b.dropped++
@@ -199,12 +204,35 @@ func (b *backlog) waitsFor(q *queue) bool {
 	return b.guard.declared.FinishBacklog || !q.isInherent || !isEndless || q.waiting() > 0
 }
 
+// mostPolls is how many messages a poller may keep in a circle. More are the steps of jobs.
+const mostPolls = 3
+
+// further returns the actors whose strays may be work after all.
+func (b *backlog) further(ctx context.Context) (actors []*treeActor) {
+	b.mu.Lock()
+	for _, q := range b.queues {
+		switch {
+		case q.circled == 0 || !q.isBusy():
+		case q.circled > mostPolls && q.ticks < q.circled-1:
+			actors = append(actors, q.actor)
+		case !q.isPoller && !q.hadStrays:
+			q.hadStrays = true
+			actors = append(actors, q.actor)
+		}
+	}
+	b.mu.Unlock()
+	if len(actors) > 0 {
+		return actors
+	}
+	return b.ceased(ctx)
+}
+
 // ceased returns the actors whose strays have ceased, and that are still busy with them.
 func (b *backlog) ceased(ctx context.Context) (actors []*treeActor) {
 	arrived := map[*queue]int{}
 	b.mu.Lock()
 	for _, q := range b.queues {
-		if q.stray != nil && !q.isPoller && !q.hadStrays {
+		if q.hasStrays && !q.isPoller && !q.hadStrays {
 			arrived[q] = q.arrived
 		}
 	}
@@ -220,7 +248,7 @@ func (b *backlog) ceased(ctx context.Context) (actors []*treeActor) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for q := range arrived {
-		q.hadStrays, q.tick = true, nil
+		q.hadStrays = true
 		actors = append(actors, q.actor)
 	}
 	return actors

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"runtime/debug"
 	"strconv"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -33,6 +34,7 @@ type feed struct {
 	step     *step // the latest that was accepted; nil if none was
 	messages int
 	hasStray bool
+	stray    any // the latest one
 }
 
 // verifyEvery limits the cost of a long backlog, since reading a stack takes longer than most messages. Of a feed that has had this many
@@ -83,7 +85,7 @@ func (b *backlog) classify(to *treeActor, msg any, isSystem bool) (_ *queue, isA
 		if next == nil {
 			f.hasStray = true
 			if !isSystem {
-				q.noteStray(bodyOf(msg), sender == q)
+				q.noteStray(f, bodyOf(msg), sender)
 			}
 			return nil, false
 		}
@@ -121,12 +123,38 @@ func (b *backlog) nextStep(sender *queue, to *treeActor, kind reflect.Type) *ste
 	return &step{actor: to, kind: kind, cause: sender.turn}
 }
 
-func (q *queue) noteStray(body any, isOwn bool) {
-	isPoll := isOwn && isSame(body, bodyOf(q.actor.ctx.Message()))
-	if isPoll || isSame(body, q.stray) {
-		q.tick = body
+func (q *queue) noteStray(f *feed, body any, sender *queue) {
+	if sender != nil && sender.turn != nil {
+		q.circled++
 	}
-	q.stray, q.isPoller = body, isPoll || (isOwn && q.actor.isRestless.Load())
+	if isSame(body, f.stray) || isTimestamp(body) {
+		q.ticks++
+	}
+	f.stray, q.hasStrays = body, true
+	q.isPoller = sender == q && (q.actor.isRestless.Load() || isSame(body, bodyOf(q.actor.ctx.Message())))
+}
+
+// leastTicks is how many ticks show a rate.
+const leastTicks = 3
+
+// isSurplusTick reports whether the message that the actor has just taken is one of the ticks that keep its mailbox filled. Jobs may equal
+// a tick, so nothing is skipped while the actor makes headway.
+func (q *queue) isSurplusTick(body any) bool {
+	f := q.feeds[reflect.TypeOf(body)]
+	isTick := f != nil && f.hasStray && (isSame(body, f.stray) || isTimestamp(body))
+	return isTick && q.ticks >= max(leastTicks, q.finished-q.skipped)
+}
+
+// isTimestamp reports whether a message is a time.Time, or a struct of just one.
+func isTimestamp(body any) bool {
+	t := reflect.TypeOf(body)
+	if t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t != nil && t.Kind() == reflect.Struct && t.NumField() == 1 {
+		t = t.Field(0).Type
+	}
+	return t != nil && t.ConvertibleTo(reflect.TypeFor[time.Time]())
 }
 
 // handlerFrame finds the receiver of the innermost treeActor.receive or treeActor.invokeSystem.

@@ -21,25 +21,25 @@ const (
 )
 
 // Drain implements departure.Tree. Most trees come to rest at once. In any other, a backlog follows the accepted work.
-func (g *mailGuard) Drain(role context.Context) {
+func (g *mailGuard) Drain(ctx context.Context) {
 	defer func() { g.isCutShort.Store(g.failure() != nil || g.isCutOff()) }()
-	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && role.Err() == nil }
-	if hasFailed() || g.tree.awaitRest(role) {
+	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && ctx.Err() == nil }
+	if hasFailed() || g.tree.awaitRest(ctx) {
 		return
 	}
 	b := newBacklog(g)
 	defer b.close()
-	for fed := g.tree.living(); len(fed) > 0; fed = b.ceased(role) {
+	for fed := g.tree.living(); len(fed) > 0; fed = b.further(ctx) {
 		b.accept(fed)
-		if !happens(role, func() bool { return hasFailed() || b.isFinished() }) || hasFailed() {
+		if !happens(ctx, func() bool { return hasFailed() || b.isFinished() }) || hasFailed() {
 			return
 		}
 	}
 }
 
 // awaitRest reports whether the tree has come to rest within restWithin.
-func (t *tree) awaitRest(role context.Context) bool {
-	ctx, cancel := context.WithTimeout(role, restWithin)
+func (t *tree) awaitRest(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, restWithin)
 	defer cancel()
 	for looks, stirred := 1, t.stirred; ctx.Err() == nil; looks++ {
 		if t.isAtRest(ctx) {
@@ -111,7 +111,7 @@ func (a *treeActor) countDropped(messages int) {
 // warnOfDropped logs the messages that the end of a tree has made dead letters.
 func (g *mailGuard) warnOfDropped(log *slog.Logger) {
 	if dropped := g.dropped.Load(); dropped > 0 {
-		log.Warn("actors have stopped before their messages, which are dead letters", slog.String("actor", g.top.Load().GetId()), slog.Int64("items", dropped))
+		log.Warn("the stop has made dead letters of messages that waited for actors", slog.String("actor", g.top.Load().GetId()), slog.Int64("items", dropped))
 	}
 	if late := g.late.Swap(0); late > 0 {
 		log.Warn("messages came after the role had ended", slog.String("actor", g.top.Load().GetId()), slog.Uint64("items", late))

@@ -28,6 +28,9 @@ func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp
 	call, _ := envelope.Message.(*process.Request)
 	isClaimed := leaving.Claim(envelope, stamp, call)
 	if isClaimed && !isJammed {
+		if departure.IsFutureRequest(envelope) {
+			envelope.Sender = g.awaitAnswerTo(envelope.Sender)
+		}
 		return true
 	}
 	if isClaimed {
@@ -97,10 +100,20 @@ func (a *treeActor) reclaim(msg any) bool {
 	return a.isFront() && isEnvelope && !a.guard.claim(a.pid, envelope, stamp, false)
 }
 
+// hasEndedWithFront reports whether an actor that has ended is a front, or was stopped because one above it or the whole tree is ending.
+func (a *treeActor) hasEndedWithFront() bool {
+	for above := a; above != nil; above = above.spawner {
+		if above.isFront() && above.stoppingAt.Load() != nil {
+			return true
+		}
+	}
+	return a.guard.isOnItsWayOut()
+}
+
 // dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. The message goes back through the door, or is
-// refused.
+// refused. Where the user has ended an ordinary child, it is dropped as in Proto.Actor.
 func (a *treeActor) dispose(msg any) {
-	if a.reclaim(msg) {
+	if a.reclaim(msg) || !a.hasEndedWithFront() {
 		return
 	}
 	if p, isPosted := msg.(*posted); isPosted {

@@ -2,7 +2,6 @@ package app
 
 import (
 	"bytes"
-	"fmt"
 	"maps"
 	"math/bits"
 	"strconv"
@@ -28,7 +27,7 @@ func StartOf(c actor.Context) Start {
 //
 // If one actor has handed over, the first caller among the application's actors gets its state. If several have, each caller gets the state
 // of the actor that had its place in the tree: the same name below the same parents. Children without names count in the order of their
-// spawns. A caller whose place has handed over nothing gets the last state, if that is from an actor below it.
+// spawns, if their parent spawns them at its start. Any other needs a name, or the move fails. A caller whose place has handed over nothing gets the last state, if that is from an actor below it.
 func TakeHandover(c actor.Context) []byte {
 	a := treeActorOf(c)
 	if a == nil {
@@ -71,7 +70,7 @@ func (h *handovers) forSuccessor() (state []byte, incomplete string) {
 	maps.DeleteFunc(next.States, func(place string, _ []byte) bool { return strings.Contains(place, unnamed) })
 	for place := range h.left.States {
 		if len(h.left.States) > 1 && strings.Contains(place, unnumbered) {
-			incomplete = fmt.Sprintf("more than %d children of one actor lack a name, so their successors cannot find their handovers", maxNumbered)
+			incomplete = "an actor without a name has handed over, and no successor can find that handover: spawn it with SpawnNamed"
 		}
 	}
 	return next.With(h.left).Encode(), incomplete
@@ -90,17 +89,30 @@ const (
 	maxNumbered = 64
 )
 
-// childNumbers has a bit for each number that a living child without a name has.
-type childNumbers uint64
+// childNumbers tell the children of one actor apart that have no names. Each field has a bit for each number.
+type childNumbers struct {
+	living uint64 // the numbers that living children have
+	known  uint64 // the numbers that the parent's start has given out, as the start of its successor will
+}
 
-// take returns the lowest free number, so that a child which replaces another gets the same. It is maxNumbered if none is free.
-func (n *childNumbers) take() uint8 {
-	number := bits.TrailingZeros64(^uint64(*n))
-	*n |= 1 << number
+// take returns the lowest free number, so that a child which replaces another gets the same. It returns maxNumbered for a further child
+// that is spawned on demand, whose successor may come in another order.
+func (n *childNumbers) take(isOnDemand bool) uint8 {
+	number := bits.TrailingZeros64(^n.living)
+	if isOnDemand && n.known&(1<<number) == 0 {
+		return maxNumbered
+	}
+	n.living |= 1 << number
+	n.known |= 1 << number
 	return uint8(number)
 }
 
-func (n *childNumbers) release(number uint8) { *n &^= 1 << number }
+func (n *childNumbers) release(number uint8) { n.living &^= 1 << number }
+
+// isOnDemand reports whether an actor is spawned after its parent's start. The workers of a pool are all alike, and never count as such.
+func (a *treeActor) isOnDemand() bool {
+	return a.spawner != nil && !a.spawner.isStarting.Load() && a.parent == a.spawner.pid
+}
 
 // siblingNumbers returns the numbers among which an actor has one, or nil if it has a name. They are guarded by the tree.
 func (a *treeActor) siblingNumbers() *childNumbers {

@@ -54,6 +54,8 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 			return // this is the restart, and a stop follows
 		}
 		a.promoted = false
+		a.isStarting.Store(true)
+		defer a.isStarting.Store(false)
 		a.deliver(next, journal.Attach(c, g.journals), envelope, nil)
 		a.promote(next, c)
 		return

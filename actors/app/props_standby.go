@@ -21,6 +21,8 @@ func (a *treeActor) promote(next actor.ReceiverFunc, c actor.ReceiverContext) {
 	isDue := g.declared.Warm && !a.promoted
 	if now := g.entry.Load(); isDue && now.role.Active() && g.failure() == nil {
 		a.promoted = true
+		a.isStarting.Store(true)
+		defer a.isStarting.Store(false)
 		a.deliver(next, c, &actor.MessageEnvelope{Message: &Promoted{now.start}}, nil)
 	}
 }

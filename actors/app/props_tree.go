@@ -47,7 +47,7 @@ func (t *tree) add(a *treeActor) {
 	defer t.mu.Unlock()
 	t.actors[a.pid] = a
 	if numbers := a.siblingNumbers(); numbers != nil {
-		a.number = numbers.take()
+		a.number = numbers.take(a.isOnDemand())
 	}
 	if a.isFront() {
 		t.fronts[a.pid] = a

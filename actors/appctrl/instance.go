@@ -206,6 +206,7 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 	case msg.by != byDetach || !i.detach():
 		done.Handover, err = i.stop()
 	}
+	leaving.AwaitReturns()
 	endCalls(i.ctx)
 	if msg.drain != nil {
 		done.Dropped = int(leaving.Dropped.Load())

@@ -48,15 +48,17 @@ func (r *heldRole) depart(m manner) (drain func(role context.Context)) {
 	}
 	leaving.BeginDrain()
 	r.shutDoor()
-	callsEnd, timeout := time.Now().Add(leaving.CallGrace), time.AfterFunc(leaving.DrainTimeout, end)
+	began, timeout := time.Now(), time.AfterFunc(leaving.DrainTimeout, end)
 	return func(role context.Context) {
+		timeout.Stop() // so the tree counts what is left before any handler sees the role end
 		defer end()
-		defer timeout.Stop()
-		calls, cancel := context.WithDeadline(role, callsEnd)
-		defer cancel()
+		work, cancelWork := context.WithDeadline(role, began.Add(leaving.DrainTimeout))
+		defer cancelWork()
+		calls, cancelCalls := context.WithDeadline(work, began.Add(leaving.CallGrace))
+		defer cancelCalls()
 		leaving.AwaitCalls(calls)
 		if tree := leaving.Tree(); tree != nil {
-			tree.Drain(role)
+			tree.Drain(work)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package appctrl_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -287,6 +286,13 @@ func TestWhatKeepsAMailboxFilledIsNoBacklog(t *testing.T) {
 		"a ticker that is too fast": {feed: func(ctx actor.Context, s *stage, worker *actor.PID) {
 			every(app.From(ctx), 50*time.Millisecond, func(int) { s.system.Root.Send(worker, tick{}) })
 		}, before: time.Minute, within: 7 * time.Second},
+		"ticks with a time": {feed: func(ctx actor.Context, s *stage, worker *actor.PID) {
+			every(app.From(ctx), 50*time.Millisecond, func(int) { s.system.Root.Send(worker, time.Now()) })
+		}, before: time.Minute, within: 7 * time.Second},
+		"two tickers": {feed: func(ctx actor.Context, s *stage, worker *actor.PID) {
+			every(app.From(ctx), 200*time.Millisecond, func(int) { s.system.Root.Send(worker, tick{}) })
+			every(app.From(ctx), 200*time.Millisecond, func(int) { s.system.Root.Send(worker, mail{}) })
+		}, before: time.Minute, within: 8 * time.Second},
 		"ticks that the top forwards": {feed: func(ctx actor.Context, s *stage, worker *actor.PID) {
 			top := ctx.Self()
 			every(app.From(ctx), 50*time.Millisecond, func(int) {
@@ -308,7 +314,7 @@ func TestWhatKeepsAMailboxFilledIsNoBacklog(t *testing.T) {
 				if time.Sleep(msg.takes); app.From(ctx).Active() {
 					done.Add(1)
 				}
-			case tick, mail:
+			case tick, mail, time.Time:
 				time.Sleep(150 * time.Millisecond)
 			case fetch:
 				time.Sleep(150 * time.Millisecond)
@@ -331,6 +337,58 @@ func TestWhatKeepsAMailboxFilledIsNoBacklog(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestJobsThatEqualATickAreFinished(t *testing.T) {
+	const jobs = 60
+	for _, feeder := range []string{"a timer", "the worker"} {
+		var done atomic.Int64
+		worker := actor.PropsFromFunc(func(ctx actor.Context) {
+			if job, is := ctx.Message().(chore); is {
+				time.Sleep(job.takes)
+				if done.Add(1)%11 == 0 && feeder == "the worker" {
+					ctx.Send(ctx.Self(), job)
+				}
+			}
+		})
+		byDefault(t, app.Props("tree", plainParent(worker)), func(t *testing.T, s *stage) {
+			send := func() { s.system.Root.Send(s.system.NewLocalPID("tree/0"), chore{100 * time.Millisecond}) }
+			for range jobs {
+				send()
+			}
+			for n := range 30 {
+				if feeder == "a timer" {
+					time.AfterFunc(time.Duration(n)*400*time.Millisecond, send)
+				}
+			}
+			if got := s.quiescesIn(t, 9*time.Second); done.Load() < jobs {
+				t.Errorf("beside %s, %d are done:\n%s", feeder, done.Load(), got)
+			}
+		})
+	}
+}
+
+func TestJobsThatSendThemselvesTheirNextStepsAreFinished(t *testing.T) {
+	type step struct{ job, left int }
+	const jobs = 30
+	var done atomic.Int64
+	worker := actor.PropsFromFunc(func(ctx actor.Context) {
+		switch s, isStep := ctx.Message().(step); {
+		case isStep && s.left > 0:
+			time.Sleep(100 * time.Millisecond)
+			ctx.Send(ctx.Self(), step{s.job, s.left - 1})
+		case isStep && app.From(ctx).Active():
+			done.Add(1)
+		}
+	})
+	byDefault(t, app.Props("tree", plainParent(worker)), func(t *testing.T, s *stage) {
+		for job := range jobs {
+			s.system.Root.Send(s.system.NewLocalPID("tree/0"), step{job, 4})
+		}
+		if got := s.quiescesIn(t, 12100*time.Millisecond); done.Load() != jobs {
+			t.Errorf("%d are done:\n%s", done.Load(), got)
+		}
+	})
 }
 
 func TestAHandlerThatBlocksUntilTheRoleEndsFailsNoStop(t *testing.T) {
@@ -499,11 +557,20 @@ func TestAStopThatLosesAHandoverSaysSo(t *testing.T) {
 			ctx.Spawn(stopsWith["plain"](handOver))
 		}
 	})
-	byDefault(t, app.Props("tree", crowd), func(t *testing.T, s *stage) {
-		if got := s.quiescesIn(t, time.Second); !strings.Contains(got, fmt.Sprint("more than ", 64, " children")) {
-			t.Error(got)
+	onDemand := actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, is := ctx.Message().(deed); is {
+			ctx.Spawn(stopsWith["plain"](handOver))
 		}
 	})
+	for _, tree := range []*actor.Props{crowd, onDemand} {
+		byDefault(t, app.Props("tree", tree), func(t *testing.T, s *stage) {
+			s.do(2, nil)
+			s.do(2, nil)
+			if got := s.quiescesIn(t, time.Second); !strings.Contains(got, "an actor without a name") {
+				t.Error(got)
+			}
+		})
+	}
 }
 
 func callWithin(target *active.Target, req any, within time.Duration) <-chan error {

@@ -144,8 +144,8 @@ func TestAChildThatPollsHasNoBacklog(t *testing.T) {
 		})
 		byDefault(t, app.Props("tree", plainParent(poller)), func(t *testing.T, s *stage) {
 			within := time.Second
-			if polls > 1 { // only the poll under way shows that the others are no jobs
-				within = 1200 * time.Millisecond
+			if polls > 1 { // those that wait might be jobs
+				within += time.Duration(polls) * 300 * time.Millisecond
 			}
 			if got := s.quiescesIn(t, within); strings.Contains(got, "dropped") {
 				t.Error(got)

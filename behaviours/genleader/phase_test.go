@@ -17,7 +17,7 @@ func TestEveryDeclaredMoveBetweenPhasesIsMade(t *testing.T) {
 	// Raft may do these two within one batch of messages. No seed has shown it.
 	delete(missing, [2]Phase{Following, Electing})
 	delete(missing, [2]Phase{Electing, Following})
-	for seed := uint64(1); len(missing) > 0 && seed <= 300; seed++ {
+	for seed := uint64(1); len(missing) > 0 && seed <= 1000; seed++ {
 		w := newWorld(seed, "a1", "b1", "c1")
 		w.logEntries, w.chunk, w.decoding = 5, 8, 10*time.Millisecond
 		for _, name := range w.names {

@@ -8,30 +8,50 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// openCalls are the calls that user code has seen, and that may lack their answers.
-type openCalls []process.From
+// A Caller waits for the answer to a request that user code has seen.
+type Caller interface {
+	// Waits reports whether the caller may still take an answer.
+	Waits() bool
+}
 
-func (c *openCalls) add(call process.From) {
+// callers are those who may lack their answers.
+type callers[C Caller] []C
+
+func (c *callers[C]) add(caller C) {
 	if len(*c) == cap(*c) {
-		*c = slices.DeleteFunc(*c, isOver)
+		c.prune()
 		*c = slices.Grow(*c, len(*c)) // so the search costs each call a constant time
 	}
-	*c = append(*c, call)
+	*c = append(*c, caller)
 }
 
-func isOver(call process.From) bool { return !call.Waits() }
+func (c *callers[C]) prune() {
+	*c = slices.DeleteFunc(*c, func(caller C) bool { return !caller.Waits() })
+}
 
-func (d *Departure) openCalls() []process.From {
+// Await notes a caller that cannot be told of an uncertain end, as a future cannot.
+func (d *Departure) Await(future Caller) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.calls = slices.DeleteFunc(d.calls, isOver)
-	return slices.Clone(d.calls)
+	d.futures.add(future)
 }
 
-// AwaitCalls returns when all open calls have their answers, when the drain is over, or when ctx ends.
+func (d *Departure) openCalls() (calls []process.From, futures []Caller) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.calls.prune()
+	d.futures.prune()
+	return slices.Clone(d.calls), slices.Clone(d.futures)
+}
+
+// AwaitCalls returns when all open calls and futures have their answers, when the drain is over, or when ctx ends.
 func (d *Departure) AwaitCalls(ctx context.Context) {
-	for _, call := range d.openCalls() {
-		for call.Waits() && ctx.Err() == nil && d.Phase() == Draining {
+	calls, all := d.openCalls()
+	for _, call := range calls {
+		all = append(all, call)
+	}
+	for _, caller := range all {
+		for caller.Waits() && ctx.Err() == nil && d.Phase() == Draining {
 			time.Sleep(time.Millisecond)
 		}
 	}
@@ -39,7 +59,8 @@ func (d *Departure) AwaitCalls(ctx context.Context) {
 
 // EndCalls answers the open calls with an error. They may have been handled.
 func (d *Departure) EndCalls(failure *process.ExitError) {
-	for _, call := range d.openCalls() {
+	calls, _ := d.openCalls()
+	for _, call := range calls {
 		process.Respond(call, nil, failure)
 	}
 }

@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/process"
+
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
@@ -68,12 +70,14 @@ type Departure struct {
 
 	tree atomic.Pointer[Tree]
 
+	returning   sync.WaitGroup // counts the goroutine that sends the inbox back
 	hasShortcut atomic.Bool
 	inMailbox   atomic.Int32 // the door's messages that the instance has yet to pass on
 
-	mu    sync.Mutex // guards the fields below; last, so that senders do not write the cache line of phase
-	inbox inbox
-	calls openCalls
+	mu      sync.Mutex // guards the fields below; last, so that senders do not write the cache line of phase
+	inbox   inbox
+	calls   callers[process.From]
+	futures callers[Caller]
 }
 
 // Key is the key of the Departure among the values of an app.Context.
@@ -106,11 +110,18 @@ func (d *Departure) advance(next Phase) {
 	}
 	d.phase.Store(uint32(max(was, next)))
 	unseen, sendBack := d.inbox.empty(), d.inbox.sendBack
+	if len(unseen) > 0 {
+		d.returning.Add(1)
+		defer d.returning.Done()
+	}
 	d.mu.Unlock()
 	for _, m := range unseen { // without the lock, since a refusal or a dead letter may run user code
 		sendBack(m.envelope, m.stamp)
 	}
 }
+
+// AwaitReturns returns when the inbox has gone back. Another goroutine may have closed the door first, and may still be at that.
+func (d *Departure) AwaitReturns() { d.returning.Wait() }
 
 // DrainEnded returns when the drain of a planned stop has ended. That is now while it lasts, and zero if there has been none.
 func (d *Departure) DrainEnded() time.Time {

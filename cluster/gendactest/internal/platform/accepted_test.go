@@ -315,9 +315,12 @@ func TestARouterKeepsItsMessagesThroughAFailover(t *testing.T) {
 	playCell(t, withTill(pair), idle, steady, func(c *cell) {
 		from, silent := c.Running()[0], activeOf(c, tillUnit)
 		target, _ := from.Active("till")
+		from.System.Root.Send(target.Router(), sum.next(false))
+		time.Sleep(100 * time.Millisecond)
 		delete(c.installed, silent)
 		c.PowerOff(silent)
 		began := time.Now()
+		time.Sleep(1500 * time.Millisecond) // what is sent until the router notices the silence is lost
 		for activeOf(c, tillUnit) == silent && time.Since(began) < time.Minute {
 			for range 20 { // more in all than wait while nobody is active
 				from.System.Root.Send(target.Router(), sum.next(false))
@@ -328,6 +331,32 @@ func TestARouterKeepsItsMessagesThroughAFailover(t *testing.T) {
 		c.start(silent, former)
 		c.pass(3 * time.Second)
 		sum.wantAllInOrder(c)
+	})
+}
+
+func TestAPlannedStopWaitsForTheAnswerToAFuture(t *testing.T) {
+	long.Test(t)
+	answersLater := actor.PropsFromFunc(func(ctx actor.Context) {
+		if msg, is := ctx.Message().(*wrapperspb.Int64Value); is {
+			provider := actor.NewFuture(ctx.ActorSystem(), 3*time.Second)
+			ctx.ReenterAfter(provider, func(any, error) { ctx.Respond(msg) })
+		}
+	})
+	playCell(t, withTill(program.Pair("till", answersLater).On("worker")), idle, steady, func(c *cell) {
+		for _, isFar := range []bool{false, true} {
+			from, _ := c.process(activeOf(c, tillUnit))
+			if isFar {
+				from = c.Running()[0]
+			}
+			target, _ := from.Active("till")
+			future := from.System.Root.RequestFuture(target.Router(), wrapperspb.Int64(1), 20*time.Second)
+			time.Sleep(100 * time.Millisecond)
+			began := time.Now()
+			c.do(model.Wish{What: model.Move, Unit: tillUnit})
+			took, err := time.Since(began), future.Wait()
+			c.want(err == nil && took < 4*time.Second, "from another member: %t: %v after a move of %v", isFar, err, took)
+			c.pass(time.Second)
+		}
 	})
 }
 
