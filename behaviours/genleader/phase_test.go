@@ -17,7 +17,7 @@ func TestEveryDeclaredMoveBetweenPhasesIsMade(t *testing.T) {
 	// Raft may do these two within one batch of messages. No seed has shown it.
 	delete(missing, [2]Phase{Following, Electing})
 	delete(missing, [2]Phase{Electing, Following})
-	for seed := uint64(1); len(missing) > 0 && seed <= 1000; seed++ {
+	for seed := uint64(1); len(missing) > 0 && seed <= 300; seed++ {
 		w := newWorld(seed, "a1", "b1", "c1")
 		w.logEntries, w.chunk, w.decoding = 5, 8, 10*time.Millisecond
 		for _, name := range w.names {
@@ -28,10 +28,12 @@ func TestEveryDeclaredMoveBetweenPhasesIsMade(t *testing.T) {
 		}
 		for range 1000 {
 			w.run(time.Millisecond)
-			if h := w.hosts["a1"]; seed%10 == 1 && h.core.phase == Electing { // which lasts too briefly for chance
+			if h := w.hosts["a1"]; (seed%10 == 1 || seed%10 == 2) && h.core.phase == Electing { // which lasts too briefly for chance
 				w.cut("a1", "b1")
 				w.cut("a1", "c1")
-				h.take(leaving{})
+				if seed%10 == 1 {
+					h.take(leaving{})
+				}
 			}
 		}
 		for i := range 10 {
