@@ -144,7 +144,7 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmStopUnclean, Severity: Warning, Remedy: "release what the service still holds on that member; for a systemd unit, then run systemctl reset-failed"},
 	{
 		Name: AlarmWritesDiverged, Severity: Warning, NeedsOperator: true,
-		Remedy: "repeat on the active what is missing there, then move that copy out of the database's directory, or remove it",
+		Remedy: "unless the database is synchronous, and so has acknowledged none of them, repeat on the active the writes that it lacks; then move that copy out of the database's directory, or remove it",
 	},
 	{Name: AlarmFewSpares, Severity: Warning, Passing: true, Remedy: "start more members of this group"},
 	{Name: AlarmOutdated, Severity: Warning, Passing: true},

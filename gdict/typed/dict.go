@@ -1,7 +1,9 @@
 package typed
 
 import (
+	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/gendac/gendac/gdict"
 )
@@ -54,6 +56,9 @@ func Of[K, V any](dict *gdict.Dict, name string, codecs ...Codecs[K, V]) *Dict[K
 func partOf[K, V any](to Writer, name string, codecs []Codecs[K, V]) part[K, V] {
 	if name == "" {
 		panic("typed: Of needs a name: the keys begin with it")
+	}
+	if strings.HasPrefix(name+"/", entitiesRoot) {
+		panic(fmt.Sprintf("typed: the name %.64q would read and erase the states of entities: choose one that does not begin with %s", name, entitiesRoot))
 	}
 	if err := namesOf(to).use(name); err != nil {
 		panic(err.Error())

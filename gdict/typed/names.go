@@ -9,6 +9,9 @@ import (
 	"weak"
 )
 
+// entitiesRoot begins the keys of package entity, which shares the dictionary.
+const entitiesRoot = "entity/"
+
 // maxNames bounds the memory of a program that makes a name for each user or order. Further names are compared, but not remembered.
 const maxNames = 1 << 16
 

@@ -21,6 +21,14 @@ func panicOf(f func()) (text string) {
 // fakeClient is never asked.
 type fakeClient struct{ Client }
 
+func TestTheNameOfTheEntitiesIsRefused(t *testing.T) {
+	for name, isRefused := range map[string]bool{"entity": true, "entity/wallets": true, "entities": false, "my/entity": false} {
+		if got := panicOf(func() { Of[string, int](gdict.New(), name) }); strings.Contains(got, "states of entities") != isRefused {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
+
 func TestNamesThatNestAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		first, second string

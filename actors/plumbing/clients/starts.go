@@ -21,7 +21,7 @@ func Starts(line []string) string {
 	if In(line) == "" {
 		return ""
 	}
-	words := strings.FieldsFunc(strings.Join(line, " "), func(r rune) bool { return strings.ContainsRune(" \t\n;&|()\"'", r) })
+	words := wordsOf(line)
 	for i, word := range words {
 		switch client := path.Base(word); {
 		case client == "systemd-run" && !slices.Contains(words[i:], "--scope"): // a scope's process is a descendant

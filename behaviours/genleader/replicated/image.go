@@ -15,7 +15,8 @@ import (
 
 // An image is the encoded state on one line. A second line has the JSON of its appendix, unless that is empty. Both are stored formats.
 type appendix struct {
-	Shared sharing `json:"shared,omitempty"`
+	Shared sharing   `json:"shared,omitempty"`
+	Empty  emptyMaps `json:"empty,omitempty"`
 	agenda
 }
 
@@ -92,6 +93,7 @@ func (b *behaviour[S, Req, Reply]) encode() (e encoded, err error) {
 	if err != nil {
 		return e, fmt.Errorf("replicated: the state: %w", err)
 	}
+	more.Empty = emptyMapsOf(b.state)
 	e.appendix, err = json.Marshal(more)
 	if string(e.appendix) == "{}" {
 		e.appendix = nil
@@ -119,6 +121,7 @@ func decodeImage[S any](e encoded) (decoded[S], error) {
 	if err != nil {
 		return decoded[S]{}, fmt.Errorf("replicated: this program cannot read the state: %w", err)
 	}
+	more.Empty.restore(state)
 	more.Shared.restore(state)
 	more.sortTimers()
 	return decoded[S]{state, more.agenda, unknown}, nil

@@ -90,7 +90,9 @@ func (s sharing) restore(state any) {
 // A referenceWalk visits the pointers, maps and slices of a value that refer to memory, and enters those for which visit returns true.
 type referenceWalk struct {
 	visit   func(place string, v reflect.Value) bool
-	changes bool // visit sets values
+	changes bool // visit or mapField sets values
+	// mapField gets each map that the tag omitempty can leave out. It may be nil.
+	mapField func(place string, m reflect.Value)
 }
 
 func (w referenceWalk) walk(place string, v reflect.Value) {
@@ -110,6 +112,9 @@ func (w referenceWalk) walk(place string, v reflect.Value) {
 		w.walk(place, v.Elem())
 	case kind == reflect.Struct:
 		for field, value := range v.Fields() {
+			if w.mapField != nil && field.IsExported() && isOmittedMap(field) {
+				w.mapField(place+"."+exactName(field), value)
+			}
 			if field.IsExported() || field.Anonymous {
 				w.walk(place+"."+exactName(field), value)
 			}
