@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 const (
@@ -52,7 +53,8 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		n.losses.begin()
 		version := n.Specification().Number
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
-		n.tell(&n.agentPID, agent.Stop{Patience: n.stopPatience()})
+		patience := n.stopPatienceWith(func(spec.Application) time.Duration { return 0 })
+		n.tell(&n.agentPID, agent.Stop{Patience: patience, Drain: n.stopPatience() - patience})
 		if !errors.Is(reason, ErrFailed) {
 			recordStop(ctx, n)
 		}
@@ -254,6 +256,10 @@ func (n *Member) awaitStopped(ctx context.Context) error {
 
 // stopPatience is the time that instances may take to stop.
 func (n *Member) stopPatience() time.Duration {
+	return n.stopPatienceWith(spec.Application.DrainWithin)
+}
+
+func (n *Member) stopPatienceWith(drain func(spec.Application) time.Duration) time.Duration {
 	var longest time.Duration
 	s := n.Specification()
 	var advice map[string]model.Timeouts
@@ -263,9 +269,9 @@ func (n *Member) stopPatience() time.Duration {
 	stopWithin := func(name string) time.Duration {
 		a := s.Spec.Applications[name]
 		if !a.Guarded() && a.StopTimeout.Std() != appctrl.PatientStopTimeout {
-			return a.DrainWithin() + a.StopWithin() + min(a.StopWithin(), goOvertime)
+			return drain(a) + a.StopWithin() + min(a.StopWithin(), goOvertime)
 		}
-		return a.DrainWithin() + a.Advised(advice[a.OCF]).StopWithin()
+		return drain(a) + a.Advised(advice[a.OCF]).StopWithin()
 	}
 	for name := range s.Spec.Applications {
 		longest = max(longest, stopWithin(name))

@@ -299,6 +299,28 @@ func TestAMemberThatLosesWorkInItsStopSaysSo(t *testing.T) {
 	})
 }
 
+func TestTheDrainComesOnTopOfAShortStopTimeout(t *testing.T) {
+	long.Test(t)
+	sum := newTally()
+	sum.takes = time.Second
+	short := program.Pair("till", sum.forwarder(actor.PropsFromFunc(sum.Receive))).Hold().On("worker") // Hold has a stop_timeout of 5 s
+	way := wayOf(func(c *code) []program.Group { return []program.Group{ledgerPair(c).Hold(), short} })
+	playCell(t, way, idle, steady, func(c *cell) {
+		from := c.Running()[0]
+		target, _ := from.Active("till")
+		for stop, planned := range plannedStops {
+			for range 28 {
+				from.System.Root.Send(target.Router(), sum.next(false))
+			}
+			time.Sleep(100 * time.Millisecond)
+			err := planned(c)
+			c.want(err == nil, "stop %d: %v", stop, err)
+			c.pass(3 * time.Second)
+		}
+		sum.wantAllInOrder(c)
+	})
+}
+
 func (t *tally) wantAllInOrder(c *cell) {
 	t.with(func() {
 		for i, n := range t.order {

@@ -88,7 +88,11 @@ type Renumbered struct{ Self model.Member }
 // Stop makes the agent leave in order. It says that this member is about to leave, carries out orders until what is active here
 // has been handed over, stops all instances, tells so, and ends. Patience bounds the handing over, and then the stopping,
 // unless Config.Lingers extends that.
-type Stop struct{ Patience time.Duration }
+type Stop struct {
+	Patience time.Duration
+	// Drain comes on top of Patience if an instance is still leaving its role then, since that may have begun with accepted work.
+	Drain time.Duration
+}
 
 // Props spawns the agent. It takes LeaseEnded, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
 // no instance runs any more, heard or not, or with ErrNotStopped, which names those that may.
@@ -183,7 +187,7 @@ func (h *shell) lift(ctx actor.Context) (event, bool) {
 	case LeaseEnded:
 		return lapsed{msg.Term}, true
 	case Stop:
-		return stop{patience: msg.Patience}, true
+		return stop{patience: msg.Patience, drain: msg.Drain}, true
 	case *actor.Terminated:
 		h.system.Root.Send(h.self, gone{id: msg.Who.Id}) // it has overtaken the last reports, which are in the mailbox
 		return nil, false

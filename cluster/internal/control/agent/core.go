@@ -38,13 +38,15 @@ type agent struct {
 	spec *store.Specification // that the dictionary has; nil: none, and there are no orders to carry out yet
 	file *string              // see store.MemberRecord.File; nil: the member does not tell
 	// fileIn is Config.FileIn.
-	fileIn    func(*store.Specification) string
-	formerEnd crashloop.End   // see store.MemberRecord.FormerEnd
-	joinedAt  uint64          // see store.MemberRecord.JoinedAt; zero until the member has caught up
-	program   *record.Program // of this member
-	self      model.Member
-	phase     phase
-	patience  time.Duration // of the stop
+	fileIn            func(*store.Specification) string
+	formerEnd         crashloop.End   // see store.MemberRecord.FormerEnd
+	joinedAt          uint64          // see store.MemberRecord.JoinedAt; zero until the member has caught up
+	program           *record.Program // of this member
+	self              model.Member
+	phase             phase
+	patience          time.Duration // of the stop
+	drain             time.Duration // see Stop.Drain
+	hasWaitedForDrain bool          // in the present phase
 
 	places    map[model.Unit]*place
 	instances []*instance // of all places, in the order in which they came up
@@ -183,7 +185,7 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.outbox.goOn(ev.key)
 	case stop:
 		if a.phase == serving {
-			a.depart(ev.patience)
+			a.depart(ev)
 		}
 	case giveUp:
 		a.giveUp(ev)

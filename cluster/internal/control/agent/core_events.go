@@ -58,7 +58,7 @@ type (
 	written   struct{ outcomes []store.Outcome }
 	pauseOver struct{ key string } // of a record that was refused; empty: the pause was for all
 	// stop ends everything in order, and gives each phase of that so much time; giveUp says that it is over for one.
-	stop   struct{ patience time.Duration }
+	stop   struct{ patience, drain time.Duration }
 	giveUp struct {
 		during  phase
 		lingers bool // see Config.Lingers

@@ -1,26 +1,28 @@
 package agent
 
 import (
-	"time"
+	"slices"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
 
 // depart tells the leader that this member is about to leave, and serves on meanwhile: what is active here is handed over as
 // in a switchover.
-func (a *agent) depart(patience time.Duration) {
-	a.phase, a.patience = leaving, patience
+func (a *agent) depart(ev stop) {
+	a.phase = leaving
+	a.patience, a.drain = ev.patience, ev.drain
 	if a.living == 0 {
 		return
 	}
 	a.outbox.putFirst(&a.leave, store.LeavingRecord(a.self))
 	a.detachAll()
-	a.do(hurry{leaving, patience})
+	a.do(hurry{leaving, a.patience})
 }
 
 func (a *agent) shutDown() {
-	a.phase = stopping
+	a.phase, a.hasWaitedForDrain = stopping, false
 	a.leave.over = true // if it has not got through it does not matter any more
 	for _, i := range a.instances {
 		if i.alive {
@@ -34,6 +36,9 @@ func (a *agent) shutDown() {
 func (a *agent) giveUp(ev giveUp) {
 	switch {
 	case ev.during != a.phase:
+	case a.drain > 0 && !a.hasWaitedForDrain && slices.ContainsFunc(a.instances, (*instance).isLeavingRole):
+		a.hasWaitedForDrain = true
+		a.do(hurry{ev.during, a.drain})
 	case ev.during == leaving:
 		a.shutDown()
 	case ev.lingers:
@@ -41,6 +46,10 @@ func (a *agent) giveUp(ev giveUp) {
 	default:
 		a.finish()
 	}
+}
+
+func (i *instance) isLeavingRole() bool {
+	return i.alive && i.said() && (i.slot.report.Phase == record.Quiescing || i.slot.report.Phase == record.Stopping)
 }
 
 // finish ends it. Nobody needs to have heard the last reports, but what still runs makes another end of it.
