@@ -22,7 +22,7 @@ const (
 )
 
 // wantsAnswer is false for a cast that nobody confirms.
-func (a *ask) wantsAnswer() bool { return !a.cast || a.from != From{} }
+func (e *ask) wantsAnswer() bool { return !e.cast || e.from != From{} }
 
 // sendSomeCasts sends the first casts, and returns those that are still to be sent. Without a leader all are lost.
 func (r *remote) sendSomeCasts(casts [][]byte) (rest [][]byte) {

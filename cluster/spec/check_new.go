@@ -33,8 +33,10 @@ func (s *Spec) flaws() (all []Error) {
 				"give the application an on_stop that ends the service, such as [docker, rm, --force, NAME]"})
 		}
 		if p := a.Postgres; p != nil && p.Synchronous == nil && p.lowersCommit() {
-			all = append(all, Error{Field: field + ".postgres.settings.synchronous_commit", Value: p.Settings["synchronous_commit"],
-				Problem: "lets a failover lose acknowledged commits: take it out, or write synchronous: false"})
+			all = append(all, Error{
+				Field: field + ".postgres.settings.synchronous_commit", Value: p.Settings["synchronous_commit"],
+				Problem: "lets a failover lose acknowledged commits: take it out, or write synchronous: false",
+			})
 		}
 	}
 	return all
