@@ -78,10 +78,11 @@ func TestWhatWaitsReachesTheNextInstanceHoweverARoleEnds(t *testing.T) {
 		then  func(*stage)
 		moves bool
 	}{
-		"a panic":   {first: func() { time.Sleep(time.Second); panic("poison") }},
-		"a hang":    {first: func() { time.Sleep(2 * time.Minute) }, moves: true},
-		"a move":    {first: func() { time.Sleep(3 * time.Second) }, then: func(s *stage) { s.tell(quiesce) }, moves: true},
-		"the lease": {first: func() { time.Sleep(3 * time.Second) }, then: func(s *stage) { s.lease.Lapse(); s.tell(appctrl.Lapsed{Term: s.term}) }, moves: true},
+		"a panic":                                {first: func() { time.Sleep(time.Second); panic("poison") }},
+		"a hang":                                 {first: func() { time.Sleep(2 * time.Minute) }, moves: true},
+		"a move":                                 {first: func() { time.Sleep(3 * time.Second) }, then: func(s *stage) { s.tell(quiesce) }, moves: true},
+		"the lease, before the controller hears": {first: func() { time.Sleep(3 * time.Second) }, then: func(s *stage) { s.lease.Lapse() }, moves: true},
+		"the lease":                              {first: func() { time.Sleep(3 * time.Second) }, then: func(s *stage) { s.lease.Lapse(); s.tell(appctrl.Lapsed{Term: s.term}) }, moves: true},
 	} {
 		var mu sync.Mutex
 		var handled []any
