@@ -10,8 +10,8 @@ import (
 )
 
 // TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver: the application on a1 has ten minutes to stop, and neither returns from Stop
-// nor ceases to act while the lease holds. A new version of the specification gives it five seconds. What runs goes on by the former one, and
-// a1 is told to hand over to a member that has the new one. So the leader waits for 20 s (start_timeout + stop_timeout + 5 s) and then
+// nor ceases to act while the lease holds. A new version of the specification gives it five seconds with its drain. What runs goes on by the former one, and
+// a1 is told to hand over to a member that has the new one. So the leader waits for 20 s (start_timeout + drain_timeout + stop_timeout + 5 s) and then
 // withholds a1's lease. The judge says that two never act at once.
 func TestAnActiveThatIgnoresItsOrderIsSucceededWhenItsLeaseIsOver(t *testing.T) {
 	t.Parallel()

@@ -138,7 +138,7 @@ func obey(n *node.Node) {
 func hurry(ctx context.Context, n *node.Node) error {
 	s := n.Specification().Spec
 	a := s.Applications["switch"]
-	a.StopTimeout = spec.Duration(5 * time.Second)
+	a.StopTimeout, a.DrainTimeout = spec.Duration(4*time.Second), spec.Duration(time.Second)
 	s.Applications["switch"] = a
 	_, err := n.Control().Apply(ctx, s, admin.ApplyOptions{})
 	return err
