@@ -553,7 +553,7 @@ func TestAStopThatLosesAHandoverSaysSo(t *testing.T) {
 			}
 		}
 	}
-	crowd := startsWith(func(ctx actor.Context) {
+	tooMany := startsWith(func(ctx actor.Context) {
 		for range 65 {
 			ctx.Spawn(stopsWith["plain"](handOver))
 		}
@@ -563,7 +563,7 @@ func TestAStopThatLosesAHandoverSaysSo(t *testing.T) {
 			ctx.Spawn(stopsWith["plain"](handOver))
 		}
 	})
-	for _, tree := range []*actor.Props{crowd, onDemand} {
+	for _, tree := range []*actor.Props{tooMany, onDemand} {
 		byDefault(t, app.Props("tree", tree), func(t *testing.T, s *stage) {
 			s.do(2, nil)
 			s.do(2, nil)

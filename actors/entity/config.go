@@ -15,7 +15,7 @@ type Config struct {
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000
 	Queue    int           // messages that may wait for one entity; default 1,024
 	Timeout  time.Duration // an entity that takes longer for a message is replaced; default 30 seconds
-	Remember time.Duration // the reply to CallOnce is kept for so long at least, not counting outages; default a day, or less in a crowded dictionary: see CallOnce
+	Remember time.Duration // the reply to CallOnce is kept for so long at least, not counting outages; default a day, or less in a cramped dictionary: see CallOnce
 	Store    Store         // keeps state, replies and durable messages; default the cluster's dictionary
 	Movable  bool          // a group that has run stays in the dictionary or in Store until a Move; a new one begins in Store
 

@@ -3,7 +3,7 @@
 // Go's scheduler has no priorities, so a heartbeat waits behind every goroutine that can run. A Gate keeps that queue short:
 //
 //  1. While handlers begin, a probe goes through the run queue every few milliseconds. Without handlers, nothing runs.
-//  2. While the probe is overdue, no handler begins. Those that wait go on one by one, in their order.
+//  2. While the probe is overdue, no handler begins. Those that wait go on one by one, and the lanes take turns.
 //  3. After each probe, handlers may begin again: the longer, the more of its delay was due to goroutines that are not ours.
 //  4. Only if handlers that still compute bring the delay near to what the lease bears do others wait for further rounds: those of the
 //     same Lane, if one application is the cause.

@@ -13,6 +13,8 @@ type Lane struct {
 	Gate *Gate
 	// hold is nil unless the lane's long handlers keep its further ones from beginning. The channel is closed at the end of that.
 	hold atomic.Pointer[chan struct{}]
+	// first is held by the one handler of the lane that waits at the gate, so that the lanes take turns there.
+	first sync.Mutex
 }
 
 // Look reports whether Wait would return at once, and returns the time that it has read.
@@ -23,6 +25,11 @@ func (l *Lane) Look() (now time.Time, isOpen bool) {
 
 // Wait returns when a handler may begin.
 func (l *Lane) Wait() {
+	if l.Gate.isOpenAt(clock()) && l.hold.Load() == nil {
+		return
+	}
+	l.first.Lock()
+	defer l.first.Unlock()
 	for {
 		if hold := l.hold.Load(); hold != nil {
 			<-*hold

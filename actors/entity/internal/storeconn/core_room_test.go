@@ -15,8 +15,8 @@ func TestGroupsShareTheQuarter(t *testing.T) {
 		"alone, beyond it":                    {1100, 1100, nil, 100},
 		"a busy group beside a quiet one":     {1300, 1200, []int64{100}, 300},
 		"a quiet group beside a busy one":     {1700, 500, []int64{1200}, 0},
-		"a crowded dictionary, in proportion": {3200, 200, []int64{600}, 50},
-		"a crowded dictionary, few replies":   {3900, 30, nil, 0},
+		"a cramped dictionary, in proportion": {3200, 200, []int64{600}, 50},
+		"a cramped dictionary, few replies":   {3900, 30, nil, 0},
 	} {
 		if got := max(0, Space{Used: c.used, Limit: 4000, Others: c.others}.excess(c.own)); got != c.want {
 			t.Errorf("%s: %d bytes have to go, want %d", name, got, c.want)

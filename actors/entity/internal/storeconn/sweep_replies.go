@@ -121,7 +121,7 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		return pause, errors.Join(x.forgetServed(ctx, c, copies), c.forgetCopies(ctx))
 	}
 	pause = x.tick(ctx, c, now, every)
-	if isDue := pause <= 0; isDue || c.isCrowded() {
+	if isDue := pause <= 0; isDue || c.isCramped() {
 		before, unsampled := c.keptFrom(ctx, x.ticks.Horizon(now, every), x.hours.Horizon(now))
 		err = errors.Join(unsampled, c.forget(ctx, before))
 		if isDue {
@@ -130,7 +130,7 @@ func (x *replyExpiry) step(ctx context.Context, c *Conn) (pause time.Duration, e
 		}
 	}
 	if c.mayExceedShare() {
-		pause = min(pause, crowdedEvery)
+		pause = min(pause, crampedEvery)
 	}
 	return pause, err
 }

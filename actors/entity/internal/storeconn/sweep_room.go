@@ -11,7 +11,7 @@ import (
 
 const (
 	samplesInQuarter = 4096            // samples of replies that fill their quarter; the error of their sum is about 2 %
-	crowdedEvery     = 5 * time.Second // between two looks at the size of a dictionary in which replies may have to make room
+	crampedEvery     = 5 * time.Second // between two looks at the size of a dictionary in which replies may have to make room
 )
 
 // sharesRoom reports whether the group's replies give way when the dictionary is short of room.
@@ -23,8 +23,8 @@ func (c *Conn) mayExceedShare() bool {
 	return c.sharesRoom() && used > limit/4
 }
 
-// isCrowded reports whether replies should make room before the next tick. That is no use if the latest cut has left only needed ones.
-func (c *Conn) isCrowded() bool {
+// isCramped reports whether replies should make room before the next tick. That is no use if the latest cut has left only needed ones.
+func (c *Conn) isCramped() bool {
 	view := c.Dict.View()
 	used, limit := view.Bytes()
 	room := roomIn(view, c.keys)

@@ -314,7 +314,7 @@ func (h *shell) show(e show) {
 func (h *shell) spawn(ctx actor.Context, e spawn) {
 	rules := e.rules
 	who := new(e.instance)       // for the functions below, which would keep all of e
-	isGoCode := !rules.Guarded() // a process hands nothing over
+	isGoCode := !rules.Guarded() // a process has no handover
 	cfg := appctrl.Config{
 		Instance: who.String(), Member: h.Self.Name, App: h.application(who.App, rules), Lease: h.Lease, Settings: e.config,
 		Limits: appctrl.Limits{
