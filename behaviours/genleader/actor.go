@@ -307,7 +307,7 @@ func (s *shell) ask(e *ask) {
 		s.said(handled{term: e.term, from: e.from, answer: Answer{refusal: errSessionEnded}})
 		return
 	}
-	if e.wantsAnswer() {
+	if !e.cast {
 		s.steward.meet(e.caller)
 	}
 	saidBefore := len(s.sayings)
@@ -319,8 +319,8 @@ func (s *shell) ask(e *ask) {
 		answer := s.group.cfg.Behaviour.HandleLeaderCast(election, e.request)
 		answer.reply = nil
 		answer = election.withoutGuess(answer)
-		answer.replies, answer.refusal = e.wantsAnswer(), nil
-		s.said(handled{term: e.term, from: e.from, answer: answer})
+		answer.replies, answer.refusal = false, nil
+		s.said(handled{term: e.term, answer: answer})
 		return
 	}
 	answer := s.leaderCall(e)

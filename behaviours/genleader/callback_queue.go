@@ -115,8 +115,7 @@ func (s *shell) runCallbacks() {
 func (s *shell) refuse(a *ask) {
 	if a.cast {
 		s.group.inbox.dropped.Add(1)
+		return
 	}
-	if a.wantsAnswer() {
-		s.said(handled{term: a.term, from: a.from, answer: Answer{refusal: ErrOverloaded}})
-	}
+	s.said(handled{term: a.term, from: a.from, answer: Answer{refusal: ErrOverloaded}})
 }

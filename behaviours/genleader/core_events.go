@@ -43,13 +43,12 @@ type (
 	// called is a local caller's leader call; seq is this member's own. With only, it is for that term of this member. One
 	// that is a cast has none of these, and no answer.
 	called struct {
-		seq             uint64
-		only            uint64
-		request         []byte
-		deadline        time.Time
-		cast            bool
-		session         uint64 // see Kind.Session; zero: none
-		isConfirmedCast bool   // the call is for HandleLeaderCast: see confirmCasts
+		seq      uint64
+		only     uint64
+		request  []byte
+		deadline time.Time
+		cast     bool
+		session  uint64 // see Kind.Session; zero: none
 	}
 	// arrived is what callers have said since the last time, in their order.
 	arrived struct{ calls []called }

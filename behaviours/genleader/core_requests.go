@@ -27,7 +27,7 @@ func (c *core) call(ev called) {
 		c.emit(resolve{seq: ev.seq, err: ErrNoLeader})
 		return
 	}
-	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only, Session: ev.session, IsCast: ev.isConfirmedCast}) {
+	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only, Session: ev.session}) {
 		c.emit(resolve{seq: ev.seq, err: ErrOverloaded})
 	}
 }
@@ -42,7 +42,7 @@ func (c *core) pump() {
 			if follows {
 				c.post(leader, &wire.Packet{What: &wire.Packet_Call{Call: &wire.Call{Term: c.term, Seq: call.Seq, Request: call.Request, Session: call.Session}}})
 			} else {
-				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request, session: call.Session, cast: call.IsCast})
+				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request, session: call.Session})
 			}
 		})...)
 	}

@@ -143,8 +143,7 @@ func (c *core) alarms() {
 		c.heartbeat()
 	}
 	c.carryOut(c.lease.Expire(c.now)...)
-	hasHandedOver := c.rounds == nil && c.calls.Len() == 0 // the next leader's opening shows which calls were not done
-	if c.phase != Departed && !c.at[leaveBy].IsZero() && (c.due(leaveBy) || hasHandedOver) {
+	if c.phase != Departed && !c.at[leaveBy].IsZero() && (c.due(leaveBy) || c.rounds == nil) {
 		c.depart()
 	}
 	c.carryOut(c.calls.Expire(c.now)...)

@@ -42,7 +42,6 @@ type Group struct {
 	waiters  sync.Pool // at whose channels nobody sends any more
 
 	questions atomic.Int64 // that the actor has not taken: see ask
-	relays    atomic.Int64 // the requests of other hosts that have no answer yet
 
 	gone   chan struct{} // closed when the actor has ended and answers nobody any more
 	ended  chan struct{} // closed when the storage is closed, too
@@ -192,9 +191,6 @@ func (g *Group) Leave(ctx context.Context) error {
 		if !leaves {
 			return nil // it had ended before
 		}
-		answered, cancel := context.WithTimeout(ctx, findWithin)
-		defer cancel()
-		pollUntil(answered, func() bool { return g.relays.Load() == 0 }) // so their senders hear what to ask of the next leader
 		return g.Err()
 	case <-ctx.Done():
 		return fmt.Errorf("genleader: leaving: %w", context.Cause(ctx))

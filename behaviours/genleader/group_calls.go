@@ -111,8 +111,7 @@ func (g *Group) callFor(ctx context.Context, from callSource, bounds Bounds, req
 	}
 }
 
-// LeaderCast sends the leader a request that nobody answers. It is lost without a leader, and while too many wait. A member with a
-// replica may also lose it when the leader changes; one without sends it to the next leader.
+// LeaderCast sends the leader a request that nobody answers. It is lost without a leader, and while too many wait.
 func (g *Group) LeaderCast(request []byte) { g.castFor(Member{}, request) }
 
 // castFor makes a leader cast for a thin caller, or with the zero Member for this one.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
@@ -23,8 +22,6 @@ type remote struct {
 
 	mu    sync.Mutex
 	casts []*castBatch // the first is on its way
-
-	isLeaving atomic.Bool // there is no time to wait for confirmations
 }
 
 // A castBatch is casts that travel together.
@@ -145,9 +142,9 @@ func (r *remote) cast(request []byte) {
 }
 
 func (r *remote) sendCasts(batch *castBatch) {
-	for rest := batch.requests; len(rest) > 0; {
-		rest = r.sendSomeCasts(rest)
-	}
+	ctx, cancel := context.WithTimeout(r.host.life, patience)
+	defer cancel()
+	_, _ = r.send(ctx, wire.Relay_CAST, 0, batch.requests...) // a cast without a leader is lost
 	r.shell.group.inbox.give(batch.bytes)
 	close(batch.sent)
 	r.mu.Lock()
@@ -174,7 +171,6 @@ func (r *remote) awaitCasts(ctx context.Context) {
 
 // leave gives the queued casts a moment, and ends the group.
 func (r *remote) leave(ctx context.Context) {
-	r.isLeaving.Store(true)
 	ctx, cancel := context.WithTimeout(ctx, findWithin)
 	defer cancel()
 	r.awaitCasts(ctx)

@@ -46,14 +46,7 @@ func (h *Host) answer(call process.Request) {
 	case *wire.Survey:
 		process.Respond(call.From, h.ownReplicas(), nil)
 	case *wire.Relay:
-		go func() {
-			g := h.cfg.Find(string(request.GetGroup()))
-			if g != nil {
-				g.relays.Add(1)
-				defer g.relays.Add(-1)
-			}
-			process.Respond(call.From, serveRelay(g, request), nil)
-		}()
+		go func() { process.Respond(call.From, serveRelay(h.cfg.Find(string(request.GetGroup())), request), nil) }()
 	default:
 		process.Respond(call.From, nil, process.ErrUnsupported)
 	}
@@ -82,10 +75,6 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 		answer.TellsNoReply = true // a thin member of 0.8 reads it
 		answer.Data, err = g.callFor(ctx, callSource{identityOf(r.GetCaller()), r.GetSession()}, Bounds{Term: view.Term}, bytes.Join(r.GetRequests(), nil))
 	case wire.Relay_CAST:
-		if r.GetHas() == wantsConfirmation {
-			answer.Index = uint64(g.confirmCasts(ctx, identityOf(r.GetCaller()), view.Term, r.GetRequests()))
-			break
-		}
 		for _, request := range r.GetRequests() {
 			g.castFor(identityOf(r.GetCaller()), request)
 		}

@@ -44,8 +44,6 @@ type Call struct {
 	OnlyTerm uint64
 	// Session, unless it is zero, is the only session of its caller in which the call may be done.
 	Session uint64
-	// IsCast says that the behaviour gets the request as a cast, and that the answer only confirms it. Such a call has an OnlyTerm.
-	IsCast bool
 }
 
 type pendingCall struct {
