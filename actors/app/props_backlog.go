@@ -60,6 +60,15 @@ func newBacklog(g *mailGuard) *backlog {
 	return b
 }
 
+// lock takes mu. If the role has ended, it closes the backlog first: a handler can see that end before Drain does, and what its actor then
+// drops must count.
+func (b *backlog) lock() {
+	b.mu.Lock()
+	if !b.isClosed && (b.guard.role().Err() != nil || b.guard.isCutOff()) {
+		b.closeLocked()
+	}
+}
+
 // queueOf is called with mu held.
 func (b *backlog) queueOf(a *treeActor) *queue {
 	address := reflect.ValueOf(a).Pointer()
@@ -103,7 +112,7 @@ func (q *queue) waiting() int { return max(0, min(q.dueTo-q.taken, q.actor.backl
 
 // beginTurn is called in the actor's turn, before a message of its mailbox or a system message.
 func (b *backlog) beginTurn(a *treeActor, msg any, isSystem bool) {
-	b.mu.Lock()
+	b.lock()
 	defer b.mu.Unlock()
 	q, kind := b.queueOf(a), kindOf(msg)
 	if q.isInherent && !isSystem { // no probe has come first, so the mailbox may have given the message out before accept has counted
@@ -128,7 +137,7 @@ func (b *backlog) beginTurn(a *treeActor, msg any, isSystem bool) {
 
 // endTurn follows beginTurn.
 func (b *backlog) endTurn(a *treeActor) {
-	b.mu.Lock()
+	b.lock()
 	defer b.mu.Unlock()
 	q := b.queueOf(a)
 	q.turn, q.finished = nil, q.taken
@@ -136,7 +145,7 @@ func (b *backlog) endTurn(a *treeActor) {
 
 // skips reports whether the message that an actor has just taken is kept from its handler, because it is a surplus tick, or is too late.
 func (b *backlog) skips(a *treeActor, msg any) bool {
-	b.mu.Lock()
+	b.lock()
 	defer b.mu.Unlock()
 	q := b.queueOf(a)
 	switch {
@@ -260,6 +269,12 @@ func (q *queue) isBusy() bool { return q.taken > q.finished || q.actor.backlog()
 func (b *backlog) close() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if !b.isClosed {
+		b.closeLocked()
+	}
+}
+
+func (b *backlog) closeLocked() {
 	b.isClosed = true
 	for q := range b.owing {
 		mayBePoll := q.isInherent && !b.guard.declared.FinishBacklog
@@ -279,7 +294,7 @@ func (b *backlog) left(q *queue) int {
 
 // actorEnded counts what an actor leaves, unless its end is none of the tree's.
 func (b *backlog) actorEnded(a *treeActor) {
-	b.mu.Lock()
+	b.lock()
 	defer b.mu.Unlock()
 	q := b.queueOf(a)
 	if b.owing[q] && b.isClosed {

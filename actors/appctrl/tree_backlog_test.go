@@ -189,7 +189,14 @@ func TestTheDrainTakesNoTimeFromAShortStop(t *testing.T) {
 	}
 }
 
+// The handler and the drain see the end of the role at the same instant, so the test has many rounds.
 func TestABacklogDoesNotOutlastTheLease(t *testing.T) {
+	for range 20 {
+		backlogMeetsTheEndOfTheLease(t)
+	}
+}
+
+func backlogMeetsTheEndOfTheLease(t *testing.T) {
 	var done atomic.Int64
 	byDefault(t, finishing(pipeline(&done, workStep{0, 1}, workStep{2500 * time.Millisecond, 0})), func(t *testing.T, s *stage) {
 		time.Sleep(time.Hour - 3*time.Second)
