@@ -110,7 +110,6 @@ func (p *plane) askFar(a *asker, to *actor.PID, req any, timeout time.Duration) 
 	r := &relay{plane: p, port: t, ref: p.newRef(), waiter: a, to: to}
 	r.open.Store(true)
 	a.keep(r)
-	t.await(r.ref.Seq, farCall{r, to})
+	t.call(r.from(), farCall{r, to}, body, timeout)
 	r.arm(timeout)
-	t.sendCall(r.from(), to, body, timeout)
 }

@@ -40,6 +40,7 @@ type Port struct {
 	serving  map[farRef]*relay     // their calls of ours
 	watched  map[farRef]*farTarget // their monitors of ours
 	links    map[farRef]*farLink   // made by either side
+	parted   map[string]time.Time  // by address, until when no call goes there: see Part
 	resend   *time.Timer           // set while something is to be said again
 }
 
@@ -60,7 +61,7 @@ func connect(system *actor.ActorSystem, carrier Carrier, beside *beside) *Port {
 		plane: p, carrier: carrier, beside: beside,
 		calls: make(map[uint64]farCall), watching: make(map[Ref]*farWatch),
 		serving: make(map[farRef]*relay), watched: make(map[farRef]*farTarget),
-		links: make(map[farRef]*farLink),
+		links: make(map[farRef]*farLink), parted: make(map[string]time.Time),
 	}
 	port.lean, _ = carrier.(LeanCarrier)
 	if !p.port.CompareAndSwap(nil, port) {
@@ -201,6 +202,7 @@ func (t *Port) readFrame(address string, data []byte) error {
 func (t *Port) Down(address string) {
 	t.members.Delete(address)
 	t.mu.Lock()
+	delete(t.parted, address)
 	var calls []func()
 	for seq, c := range t.calls {
 		if c.to.GetAddress() == address {

@@ -49,8 +49,7 @@ func (p *plane) exchangeFar(ctx context.Context, s *slot, to *actor.PID, req pay
 		return outcome{err: fmt.Errorf("%w: call of %s to %s: %w", ErrNodeDown, req.body.Type, to, errNoCarrier)}, nil
 	}
 	seq, dropped := s.openEncoded(), t.dropped.Load()
-	t.await(seq, farCall{s, to})
-	t.sendCall(From{s, seq}, to, req, time.Until(wait.deadline))
+	t.call(From{s, seq}, farCall{s, to}, req, time.Until(wait.deadline))
 	wasCarriedFirst := t.dropped.Load() == dropped
 	out, err := s.waitFor(ctx, seq, wait)
 	if wasCarriedFirst && errors.Is(out.err, errDropped) {
@@ -62,10 +61,29 @@ func (p *plane) exchangeFar(ctx context.Context, s *slot, to *actor.PID, req pay
 	return out, err
 }
 
-func (t *Port) await(seq uint64, c farCall) {
+// call sends a call and awaits its answer. If the call is not sent, it answers the caller.
+func (t *Port) call(from From, c farCall, req payload, within time.Duration) {
+	err := errParted
+	if t.await(from.Ref().Seq, c) {
+		err = t.sendCall(from, c.to, req, within)
+	}
+	switch {
+	case errors.Is(err, ErrNodeDown):
+		Respond(from, nil, &UnsentError{To: c.to, cause: err})
+	case err != nil:
+		Respond(from, nil, fmt.Errorf("call of %s to %s: %w", req.body.Type, c.to, err))
+	}
+}
+
+// await is false if the member of the target has parted.
+func (t *Port) await(seq uint64, c farCall) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.hasParted(c.to.GetAddress()) {
+		return false
+	}
 	t.calls[seq] = c
+	return true
 }
 
 func (t *Port) takeCall(seq uint64) (farCall, bool) {
@@ -76,8 +94,8 @@ func (t *Port) takeCall(seq uint64) (farCall, bool) {
 	return c, ok
 }
 
-// sendCall sends a call in the best frame that the other member reads. If that fails, it answers the caller.
-func (t *Port) sendCall(from From, to *actor.PID, req payload, within time.Duration) {
+// sendCall sends a call in the best frame that the other member reads.
+func (t *Port) sendCall(from From, to *actor.PID, req payload, within time.Duration) error {
 	head := newBuffer()
 	defer head.release()
 	head.bytes = appendCallHead(head.bytes, from.Ref(), within, to.GetId(), req)
@@ -86,9 +104,7 @@ func (t *Port) sendCall(from From, to *actor.PID, req payload, within time.Durat
 		ask := &wire.Ask{Ref: wireRef(from.Ref()), To: to.GetId(), Body: req.wire(), Within: int64(within)}
 		err = t.send(to.GetAddress(), &wire.Frame{What: &wire.Frame_Ask{Ask: ask}})
 	}
-	if err != nil {
-		Respond(from, nil, fmt.Errorf("call of %s to %s: %w", req.body.Type, to, err))
-	}
+	return err
 }
 
 // sendLean returns false and no error if the member has to be sent a wire.Frame instead.

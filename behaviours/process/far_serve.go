@@ -54,6 +54,10 @@ func (m *farMember) target(id []byte) *actor.PID {
 func (m *farMember) asked(seq uint64, id []byte, req payload, within time.Duration) {
 	t, to := m.port, m.target(id)
 	proc, ok := t.plane.system.ProcessRegistry.GetLocal(to.GetId())
+	if !ok && to.GetId() == partingID {
+		m.parts(seq)
+		return
+	}
 	if !ok {
 		m.deliver(seq, outcome{err: &ExitError{Who: to, Reason: ErrNoProc}})
 		return

@@ -1,23 +1,27 @@
 package process
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-// This file is for carriers that make their connections on demand.
-
-// An UnsentError says that a call has never left this member, because no connection to that of its target could be made. It wraps
-// ErrNodeDown.
-type UnsentError struct{ To *actor.PID }
-
-func (e *UnsentError) Error() string {
-	return fmt.Sprintf("%v: call to %s: not sent", ErrNodeDown, e.To)
+// An UnsentError says that a call has never left this member: no connection to the member of its target was there or could be made, or that
+// member is stopping. It wraps ErrNodeDown.
+type UnsentError struct {
+	To    *actor.PID
+	cause error // wraps ErrNodeDown, or is nil
 }
 
-// Unwrap returns ErrNodeDown.
-func (e *UnsentError) Unwrap() error { return ErrNodeDown }
+func (e *UnsentError) Error() string {
+	return fmt.Sprintf("%v: call to %s: not sent", e.Unwrap(), e.To)
+}
+
+// Unwrap returns an error that is ErrNodeDown.
+func (e *UnsentError) Unwrap() error { return cmp.Or(e.cause, ErrNodeDown) }
+
+// The rest of this file is for carriers that make their connections on demand.
 
 // errDropped ends the calls that Unreached finds. One whose frame had yet to reach the carrier may still be sent.
 var errDropped = fmt.Errorf("%w", ErrNodeDown)

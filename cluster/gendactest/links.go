@@ -25,6 +25,18 @@ func (n *network) peer(from *Member, name string) *Member {
 	return nil
 }
 
+// linkedAddresses returns the addresses of the processes to which one has a link.
+func (n *network) linkedAddresses(from *Member) (addresses []string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, q := range n.ways {
+		if q.sender == from {
+			addresses = append(addresses, q.receiver.system.Address())
+		}
+	}
+	return addresses
+}
+
 func (n *network) put(m *Member) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

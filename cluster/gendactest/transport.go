@@ -45,6 +45,10 @@ func (t transport) AddressOfProcess(name string, incarnation uint64) (string, bo
 	return t.from.run.net.addresses.of(name), peer != nil && peer.self.Incarnation == incarnation
 }
 
+func (t transport) Part(ctx context.Context) {
+	t.from.port.Part(ctx, t.from.run.net.linkedAddresses(t.from))
+}
+
 // Survey implements assembly.Surveyor.
 func (t transport) Survey(ctx context.Context, name, _ string, question []byte) ([]byte, error) {
 	peer := t.from.run.net.reachable(t.from, name)

@@ -80,6 +80,8 @@ type Transport interface {
 	AddressOf(name string) (string, bool)
 	// AddressOfProcess is AddressOf for one incarnation.
 	AddressOfProcess(name string, incarnation uint64) (string, bool)
+	// Part is process.Port.Part for all linked members.
+	Part(ctx context.Context)
 }
 
 // A Storage keeps a member's state across restarts. After Log is closed, writes fail with os.ErrClosed.

@@ -80,6 +80,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			n.cfg.Hooks.Leaving(ctx)
 			n.releaseClaim(ctx)
 			problems = append(problems, n.Groups.Leave(ctx), n.group.Leave(ctx))
+			n.transport.Part(ctx)
 		}
 		problems = append(problems, n.losses.err())
 		go n.end(reason)

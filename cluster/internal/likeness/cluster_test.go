@@ -232,6 +232,8 @@ func (h *host) AddressOf(name string) (string, bool) {
 	return name + port, name == h.self.Name || h.connection(name) != 0
 }
 
+func (*host) Part(context.Context) {}
+
 func (h *host) AddressOfProcess(name string, incarnation uint64) (string, bool) {
 	address, isLinked := h.AddressOf(name)
 	return address, isLinked && h.member(name).self.Incarnation == incarnation

@@ -1,7 +1,9 @@
 package remoting
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -71,6 +73,11 @@ func (r *Remoting) connect() {
 	if r.demand != nil {
 		r.demand.Serve(r.port)
 	}
+}
+
+// Part is process.Port.Part for all linked members.
+func (r *Remoting) Part(ctx context.Context) {
+	r.port.Part(ctx, slices.Collect(maps.Keys(r.admitted.Load().byAddress)))
 }
 
 // hasMet says whether an address is or lately was that of a peer. What is sent to one that is gone must not go to another remote, which would
