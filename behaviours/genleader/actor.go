@@ -314,15 +314,6 @@ func (s *shell) ask(e *ask) {
 	if s.containsPanics() {
 		defer s.containPanic(e, saidBefore)
 	}
-	if e.cast {
-		election := &Election{shell: s, term: e.term, asked: e}
-		answer := s.group.cfg.Behaviour.HandleLeaderCast(election, e.request)
-		answer.reply = nil
-		answer = election.withoutGuess(answer)
-		answer.replies, answer.refusal = false, nil
-		s.said(handled{term: e.term, answer: answer})
-		return
-	}
 	answer := s.leaderCall(e)
 	if answer.stop != nil || answer.refusal != nil {
 		s.unsay(saidBefore)

@@ -23,6 +23,11 @@ func (a Answer) leavesWaiting() bool {
 	return !a.replies && !a.broadcast && !fails
 }
 
+// confirming turns the answer to a cast into one that tells the sender's member only that the cast was handled.
+func (a Answer) confirming() Answer {
+	return Answer{message: a.message, broadcast: a.broadcast, replies: !a.broadcast, stop: a.stop}
+}
+
 // Reply answers the caller and changes nothing. The reply leaves when a majority has the earlier broadcasts and has confirmed that this member
 // still leads. That of a [Pipelined] behaviour leaves at once.
 func Reply(reply []byte) Answer { return Answer{reply: reply, replies: true} }

@@ -21,7 +21,8 @@ type Behaviour interface {
 	Surrendered(e *Election, sync []byte)
 	// HandleLeaderCall runs on the leader, and decides whether to answer a call directly or to broadcast.
 	HandleLeaderCall(e *Election, from From, req []byte) Answer
-	// HandleLeaderCast is HandleLeaderCall without a caller: a reply in its answer goes nowhere.
+	// HandleLeaderCast is HandleLeaderCall without a caller: a reply in its answer goes nowhere. As with a call, the next leader
+	// gets the request again if nothing was broadcast for it and its answer has not reached the sender.
 	HandleLeaderCast(e *Election, req []byte) Answer
 	// FromLeader runs on every member, the leader included, in one order, once a majority has the broadcast. Its reply
 	// reaches the caller unless the answer that broadcast it had a reply of its own. msg aliases the log entry:
@@ -169,10 +170,16 @@ func (e *Election) takeCall() {
 	}
 }
 
-// handleCall runs HandleLeaderCall.
+// handleCall runs HandleLeaderCall or HandleLeaderCast.
 func (e *Election) handleCall(call *ask) Answer {
 	e.call, e.asked = call, call
-	answer := e.withoutGuess(e.shell.group.cfg.Behaviour.HandleLeaderCall(e, From{call.caller, call.from.Seq}, call.request))
+	var answer Answer
+	if b := e.shell.group.cfg.Behaviour; call.cast {
+		answer = b.HandleLeaderCast(e, call.request).confirming()
+	} else {
+		answer = b.HandleLeaderCall(e, From{call.caller, call.from.Seq}, call.request)
+	}
+	answer = e.withoutGuess(answer)
 	if answer.waits { // also if Broadcast has taken the call already
 		e.shell.said(callTaken{term: e.term, from: call.from, waits: true})
 	} else if answer.leavesWaiting() {
@@ -187,7 +194,7 @@ type Election struct {
 	shell *shell
 	index uint64
 	term  uint64
-	call  *ask // the leader call that is being handled, until takeCall
+	call  *ask // the leader call or cast that is being handled, until takeCall
 
 	asked      *ask // the leader call or cast that is being handled; nil in other callbacks
 	hasGuessed bool // withoutGuess has dropped a broadcast of this callback

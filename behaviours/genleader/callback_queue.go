@@ -44,7 +44,7 @@ type queuedCallback struct {
 // queueAsk runs a leader call or cast in its turn.
 func (s *shell) queueAsk(a *ask) {
 	q := &s.callbacks
-	if a.caller == (Member{}) { // a held call comes a second time
+	if a.caller == (Member{}) && !a.cast { // a held call comes a second time
 		a.caller = s.steward.caller(a.from)
 	}
 	switch {
@@ -111,9 +111,9 @@ func (s *shell) runCallbacks() {
 	}
 }
 
-// refuse tells a caller that too much is waiting. A cast is dropped, and counted.
+// refuse tells a caller that too much is waiting. A cast whose sender hears nothing is counted here.
 func (s *shell) refuse(a *ask) {
-	if a.cast {
+	if a.from == (From{}) {
 		s.group.inbox.dropped.Add(1)
 		return
 	}

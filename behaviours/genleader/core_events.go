@@ -40,8 +40,8 @@ type (
 		from    Member
 		packets []*wire.Packet
 	}
-	// called is a local caller's leader call; seq is this member's own. With only, it is for that term of this member. One
-	// that is a cast has none of these, and no answer.
+	// called is a local caller's leader call; seq is this member's own. With only, it is for that term of this member. A cast is
+	// a call for which nobody waits.
 	called struct {
 		seq      uint64
 		only     uint64

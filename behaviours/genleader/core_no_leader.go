@@ -96,7 +96,7 @@ func (c *core) noteEndOf(who Member, h *wire.Hello) {
 	if end := (logTail{h.GetLastTerm(), h.GetLastIndex()}); p.end != end || p.durable != h.GetDurable() {
 		p.durable, p.end, c.shown.stale = h.GetDurable(), end, true
 	}
-	p.thin = h.GetThin()
+	p.thin, p.confirmsCasts = h.GetThin(), h.GetConfirmsCasts()
 	c.peers.presented[who.Name] = p
 }
 

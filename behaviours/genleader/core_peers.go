@@ -32,6 +32,8 @@ type presence struct {
 	durable     bool      // it keeps its state through restarts
 	thin        bool      // see Config.Thin
 	end         logTail   // where its log ended when it said so last
+
+	confirmsCasts bool // see wire.Hello
 }
 
 // is says whether it is the word of that process, with that id.
@@ -46,6 +48,12 @@ func (p *peers) reaches(name string, id uint64) bool {
 	}
 	said := p.presented[name]
 	return said.incarnation != incarnation || said.id == id
+}
+
+// confirmsCasts reports whether the process at the link to a name has said that it takes a cast as a call.
+func (p *peers) confirmsCasts(name string) bool {
+	said := p.presented[name]
+	return said.incarnation == p.links[name] && said.confirmsCasts
 }
 
 // knownEnd is how a member's process ended, or nil.

@@ -23,7 +23,10 @@ const Protocol = 3
 
 // introduction is what a member says of itself.
 func (c *core) introduction() *wire.Hello {
-	h := &wire.Hello{Id: c.id, Cluster: c.cluster, GroupId: c.members.groupID, Witness: c.isWitness, Protocol: Protocol, Durable: c.durable, OddSeats: true, Thin: c.isThin}
+	h := &wire.Hello{
+		Id: c.id, Cluster: c.cluster, GroupId: c.members.groupID, Witness: c.isWitness, Protocol: Protocol, Durable: c.durable, OddSeats: true,
+		Thin: c.isThin, ConfirmsCasts: true,
+	}
 	if c.log != nil {
 		end := c.end()
 		h.LastTerm, h.LastIndex = end.term, end.index

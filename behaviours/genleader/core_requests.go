@@ -15,11 +15,8 @@ import (
 )
 
 func (c *core) call(ev called) {
-	if ev.cast {
-		c.cast(ev.request)
-		return
-	}
-	if c.phase == Departed {
+	isLeaving := !c.at[leaveBy].IsZero()
+	if c.phase == Departed || isLeaving && !ev.cast { // a cast has no caller who could ask another member
 		c.emit(resolve{seq: ev.seq, err: ErrStopped})
 		return
 	}
@@ -27,7 +24,7 @@ func (c *core) call(ev called) {
 		c.emit(resolve{seq: ev.seq, err: ErrNoLeader})
 		return
 	}
-	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only, Session: ev.session}) {
+	if !c.calls.Admit(requests.Call{Seq: ev.seq, Request: ev.request, Deadline: ev.deadline, OnlyTerm: ev.only, Session: ev.session, IsCast: ev.cast}) {
 		c.emit(resolve{seq: ev.seq, err: ErrOverloaded})
 	}
 }
@@ -39,10 +36,16 @@ func (c *core) pump() {
 	follows := hasWork && c.phase == Following && c.peers.reaches(leader, c.leader)
 	if c.calls.HasQueued() && (follows || c.phase == Leading) {
 		c.carryOut(c.calls.Send(c.moment(), func(call requests.Call) {
-			if follows {
-				c.post(leader, &wire.Packet{What: &wire.Packet_Call{Call: &wire.Call{Term: c.term, Seq: call.Seq, Request: call.Request, Session: call.Session}}})
-			} else {
-				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request, session: call.Session})
+			switch {
+			case !follows:
+				c.emit(&ask{term: c.term, from: From{Member: c.self, Seq: call.Seq}, request: call.Request, session: call.Session, cast: call.IsCast})
+			case call.IsCast && !c.peers.confirmsCasts(leader):
+				c.post(leader, &wire.Packet{What: &wire.Packet_Cast{Cast: &wire.Cast{Term: c.term, Request: call.Request}}})
+				c.calls.Done(call.Seq)
+				c.emit(resolve{seq: call.Seq})
+			default:
+				sent := &wire.Call{Term: c.term, Seq: call.Seq, Request: call.Request, Session: call.Session, Cast: call.IsCast}
+				c.post(leader, &wire.Packet{What: &wire.Packet_Call{Call: sent}})
 			}
 		})...)
 	}
@@ -52,15 +55,6 @@ func (c *core) pump() {
 		c.awaitRound(requests.Ask{From: room.Member(c.self), Number: number})
 	default:
 		c.post(leader, &wire.Packet{What: &wire.Packet_ReadAsk{ReadAsk: &wire.ReadAsk{Ask: number}}})
-	}
-}
-
-func (c *core) cast(request []byte) {
-	switch {
-	case c.phase == Leading:
-		c.emit(&ask{term: c.term, request: request, cast: true})
-	case c.phase == Following:
-		c.post(c.members.names[c.leader], &wire.Packet{What: &wire.Packet_Cast{Cast: &wire.Cast{Term: c.term, Request: request}}})
 	}
 }
 

@@ -16,7 +16,7 @@ func (c *core) callFrom(from Member, call *wire.Call) {
 	if call.GetTerm() != c.term || c.rounds == nil {
 		return
 	}
-	a := &ask{term: c.term, from: From{Member: from, Seq: call.GetSeq()}, request: call.GetRequest(), session: call.GetSession()}
+	a := &ask{term: c.term, from: From{Member: from, Seq: call.GetSeq()}, request: call.GetRequest(), session: call.GetSession(), cast: call.GetCast()}
 	switch {
 	case c.phase != Electing:
 		c.emit(a)
@@ -25,7 +25,7 @@ func (c *core) callFrom(from Member, call *wire.Call) {
 	}
 }
 
-// castFrom is another member's cast; for another term it is lost.
+// castFrom is a cast that its sender does not repeat; for another term it is lost.
 func (c *core) castFrom(cast *wire.Cast) {
 	if c.phase == Leading && cast.GetTerm() == c.term {
 		c.emit(&ask{term: c.term, request: cast.GetRequest(), cast: true})

@@ -300,18 +300,19 @@ func (c *core) heir() uint64 {
 	return 0
 }
 
-// leave hands leadership over if there is somebody to take it, then says goodbye.
+// leave hands leadership over if there is somebody to take it. The goodbye follows when the outcome of this member's calls is known.
 func (c *core) leave() {
 	if c.phase == Departed || !c.at[leaveBy].IsZero() {
 		return
 	}
-	c.at[leaveBy] = c.now
+	c.at[leaveBy] = c.now.Add(c.timing.Election)
 	if c.rounds == nil {
 		return
 	}
 	if to := c.heir(); to != 0 {
 		c.handOver(to, From{})
-		c.at[leaveBy] = c.now.Add(c.timing.Election)
+	} else {
+		c.at[leaveBy] = c.now
 	}
 }
 

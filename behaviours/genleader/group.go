@@ -41,7 +41,8 @@ type Group struct {
 	renewals renewalFrames
 	waiters  sync.Pool // at whose channels nobody sends any more
 
-	questions atomic.Int64 // that the actor has not taken: see ask
+	questions    atomic.Int64 // that the actor has not taken: see ask
+	relayedCasts atomic.Int64 // of thin members, whose outcome is not known yet
 
 	gone   chan struct{} // closed when the actor has ended and answers nobody any more
 	ended  chan struct{} // closed when the storage is closed, too
@@ -175,7 +176,7 @@ func (g *Group) LinkUp(who Member) { g.tell(linkUp{who}) }
 // LinkDown tells the group that the link to a peer is lost. Refused means that the peer's process is known to be gone.
 func (g *Group) LinkDown(who Member, refused bool) { g.tell(linkDown{who, refused}) }
 
-// Leave hands leadership over, says goodbye and ends the group on this member.
+// Leave hands leadership over, waits a moment for the calls and casts under way, says goodbye and ends the group on this member.
 func (g *Group) Leave(ctx context.Context) error {
 	g.tell(arrivalsWait{}) // what the caller has cast before goes first
 	leaves := g.tell(leaving{})

@@ -111,22 +111,6 @@ func (g *Group) callFor(ctx context.Context, from callSource, bounds Bounds, req
 	}
 }
 
-// LeaderCast sends the leader a request that nobody answers. It is lost without a leader, and while too many wait.
-func (g *Group) LeaderCast(request []byte) { g.castFor(Member{}, request) }
-
-// castFor makes a leader cast for a thin caller, or with the zero Member for this one.
-func (g *Group) castFor(thinCaller Member, request []byte) {
-	switch err := g.admits(request); {
-	case err != nil:
-		g.cfg.Logger.Warn("dropped a cast", slog.Any("err", err))
-	case g.hasGone() || !g.inbox.take(len(request)):
-	case g.remote != nil:
-		g.remote.cast(request)
-	case !g.arrive(arrival{called: called{cast: true, request: request}, thinCaller: thinCaller}):
-		g.inbox.give(len(request))
-	}
-}
-
 // arrive brings a leader call or cast to the group's turn, behind those of the same caller before.
 func (g *Group) arrive(one arrival) bool {
 	if g.pid.Load() == nil || g.hasGone() {

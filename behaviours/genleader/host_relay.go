@@ -58,6 +58,9 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 	if g == nil || g.Stuck() != nil {
 		return &wire.Relayed{}
 	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(r.GetWithin()))
+	defer cancel()
+	defer g.awaitRelayedCasts(ctx)
 	view := g.View()
 	if view.Phase != Leading && r.GetVerb() != wire.Relay_ADOPT {
 		return &wire.Relayed{}
@@ -65,8 +68,6 @@ func serveRelay(g *Group, r *wire.Relay) *wire.Relayed {
 	if g.cfg.Host == nil {
 		return &wire.Relayed{Leads: true, Failure: farerror.Pack(fmt.Errorf("%w: the group serves only members that have a replica", ErrUnsupported))}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(r.GetWithin()))
-	defer cancel()
 	answer, err := &wire.Relayed{}, error(nil)
 	switch r.GetVerb() {
 	case wire.Relay_FIND:

@@ -81,11 +81,18 @@ func (s *shell) election(index uint64) *Election {
 }
 
 func (s *shell) resolve(seq uint64, out outcome) {
-	if answer, waits := s.waiting[seq]; waits {
-		delete(s.waiting, seq)
-		delete(s.steward.processes.relayed, seq)
-		answer <- out
+	answer, waits := s.waiting[seq]
+	if !waits {
+		return
 	}
+	_, isRelayed := s.steward.processes.relayed[seq]
+	delete(s.waiting, seq)
+	delete(s.steward.processes.relayed, seq)
+	if answer == nil {
+		s.group.castEnded(isRelayed, out.err)
+		return
+	}
+	answer <- out
 }
 
 func (s *shell) setTimer(at time.Time) {
@@ -145,17 +152,15 @@ func (s *shell) arrived() arrived {
 	s.calls = s.calls[:0]
 	taken := s.group.arrivals.take()
 	for _, a := range taken {
+		s.waiting[a.seq] = a.answer
 		if a.cast {
 			s.group.inbox.give(len(a.request))
-		} else {
-			s.waiting[a.seq] = a.answer
 		}
-		switch {
-		case a.thinCaller == Member{}:
-		case a.cast:
-			s.steward.meet(a.thinCaller)
-		default:
+		if a.thinCaller != (Member{}) {
 			s.steward.processes.relayed[a.seq] = a.thinCaller
+			if a.cast {
+				s.steward.meet(a.thinCaller)
+			}
 		}
 		s.calls = append(s.calls, a.called)
 	}

@@ -166,7 +166,9 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 			w.run(time.Millisecond)
 		}
 	case "cast":
-		w.hosts[args[0]].take(called{cast: true, request: []byte(args[1])})
+		h := w.hosts[args[0]]
+		h.nextSeq++
+		h.take(called{seq: h.nextSeq, cast: true, request: []byte(args[1]), deadline: w.now.Add(time.Second)})
 	case "leave":
 		w.hosts[args[0]].take(leaving{})
 	case "give-up": // give-up NAME: its vote, and wait for that at most a second

@@ -137,7 +137,7 @@ type Inspection struct {
 	Snapshot     uint64 // index before the first of these: a member that is behind it needs a snapshot
 	Hibernating  bool   // nothing is sent or waited for; then LeaderHeard and LastContact are from before
 	PendingCalls int    // of this member's own callers
-	Dropped      uint64 // frames and casts for which there was no room here, since the start
+	Dropped      uint64 // frames and casts for which there was no room or no leader, since the start
 	Leases       bool   // this member holds a lease
 	LeaseUntil   time.Time
 	LeaderHeard  time.Time // when a leader was heard last; zero on a leader

@@ -436,14 +436,15 @@ func (h *host) perform(e effect) {
 			w.after(max(0, e.at.Sub(w.now))+w.stall(), func() { h.ring(set) })
 		}
 	case *ask:
+		answer := h.answer(e)
 		if e.cast {
 			h.told = append(h.told, "cast "+string(e.request))
+			answer = answer.confirming()
 		}
-		answer := h.answer(e)
 		if answer.stop != nil && e.from.Member != h.self {
 			h.send(send{to: e.from.Member.Name, packets: []*wire.Packet{lastWord(e, answer.stop)}})
 		}
-		if answer.leavesWaiting() && !e.cast {
+		if answer.leavesWaiting() {
 			w.after(0, func() { h.take(behaved{[]event{callTaken{term: e.term, from: e.from}}}) })
 		}
 		w.after(0, func() { h.take(handled{term: e.term, from: e.from, answer: answer}) })

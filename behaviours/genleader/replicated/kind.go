@@ -113,7 +113,7 @@ func (k *Kind[S, Req, Reply]) Call(ctx context.Context, system *actor.ActorSyste
 	return s.call(ctx, ctx, request, func(ctx context.Context) (*genleader.Group, error) { return k.Group(ctx, system) })
 }
 
-// Cast sends a request, which is lost without a leader. An error says that it was not sent. It waits only while the group does not run on
+// Cast sends a request, which is lost if there is no leader for five seconds. An error says that it was not sent. It waits only while the group does not run on
 // the member.
 func (k *Kind[S, Req, Reply]) Cast(ctx context.Context, system *actor.ActorSystem, request Req) error {
 	s, err := k.state(ctx, system)

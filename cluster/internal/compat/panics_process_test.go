@@ -38,6 +38,9 @@ func TestReplicasAgreeOnPanicsInAnUpgradeAndItsRollback(t *testing.T) {
 		}
 		for _, m := range members {
 			contains(t, m.ask("transfer"), fmt.Sprint(off, " <nil>"))
+			if got := m.ask("cast"); got != "1 <nil>" { // the releases send casts in different packets
+				t.Errorf("a cast in step %d: %s", i, got)
+			}
 		}
 	}
 }

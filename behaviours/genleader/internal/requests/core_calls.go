@@ -14,25 +14,31 @@ const (
 	MaxBytes = 64 << 20
 
 	callOverhead = 256  // bytes that a waiting call counts beside its request
+	castOverhead = 32   // less, since nothing holds back a burst of casts
 	keepQueued   = 1000 // ended calls that may stand in the queue before they are taken out
 )
 
 // Cost returns how many bytes a waiting call counts.
 func Cost(request []byte) uint64 { return uint64(len(request)) + callOverhead }
 
-// Calls are a member's own leader calls.
+// castsEndEvery is the least time between two deadlines of casts, so that Expire does not search for each of thousands.
+const castsEndEvery = time.Second
+
+// Calls are a member's own leader calls and casts.
 //
 // A call that was sent to the leader of a term is done in that term or never: it names the term, and whatever that term's leader
 // appended lies in the log before the next leader's opening. So a call that has not come back when that opening is applied was not
 // done, and is sent again. The exception is a call that the log marks as Taken.
 type Calls struct {
-	pending  map[uint64]*pendingCall
-	bytes    uint64   // the Cost of all pending calls
-	queue    []uint64 // calls to be sent, oldest first
-	lastSent uint64   // the term that calls were sent in last
+	pending   map[uint64]*pendingCall
+	bytes     uint64   // the Cost of all pending calls
+	castBytes uint64   // that of the casts, which have their own room
+	queue     []uint64 // calls to be sent, oldest first
+	lastSent  uint64   // the term that calls were sent in last
 
 	expireAt    time.Time // no call ends before
 	pausedUntil time.Time // no call is sent before
+	castsEndAt  time.Time // the deadline of the latest cast
 }
 
 // A Call is a request for the leader.
@@ -44,6 +50,8 @@ type Call struct {
 	OnlyTerm uint64
 	// Session, unless it is zero, is the only session of its caller in which the call may be done.
 	Session uint64
+	// IsCast says that the behaviour gets the request as a cast, and that nobody waits for the answer.
+	IsCast bool
 }
 
 type pendingCall struct {
@@ -56,28 +64,52 @@ type pendingCall struct {
 // Len returns the number of calls that wait for their answers.
 func (c *Calls) Len() int { return len(c.pending) }
 
-// Bytes returns their Cost.
-func (c *Calls) Bytes() uint64 { return c.bytes }
+// Bytes returns the room that they take.
+func (c *Calls) Bytes() uint64 { return c.bytes + c.castBytes }
 
 // HasQueued reports whether Send may have something to do.
 func (c *Calls) HasQueued() bool { return len(c.queue) > 0 }
+
+// AwaitsOutcome reports whether Stop would lose a cast, or make a call uncertain that the leader does not mean to wait.
+func (c *Calls) AwaitsOutcome() bool {
+	for _, call := range c.pending {
+		if call.IsCast || call.sentTerm != 0 && !call.isTaken {
+			return true
+		}
+	}
+	return false
+}
 
 // Deadline is when Expire has something to do.
 func (c *Calls) Deadline() time.Time { return room.Earlier(c.expireAt, c.pausedUntil) }
 
 // Admit keeps a call until it ends. It reports whether there was room.
 func (c *Calls) Admit(call Call) bool {
-	if c.bytes+Cost(call.Request) > MaxBytes {
+	used, cost := c.roomOf(call)
+	if *used+cost > MaxBytes {
 		return false
+	}
+	if call.IsCast {
+		if c.castsEndAt.Before(call.Deadline) {
+			c.castsEndAt = call.Deadline.Add(castsEndEvery)
+		}
+		call.Deadline = c.castsEndAt
 	}
 	if c.pending == nil {
 		c.pending = map[uint64]*pendingCall{}
 	}
 	c.pending[call.Seq] = &pendingCall{Call: call}
-	c.bytes += Cost(call.Request)
+	*used += cost
 	c.queue = append(c.queue, call.Seq)
 	c.expireAt = room.Earlier(c.expireAt, call.Deadline)
 	return true
+}
+
+func (c *Calls) roomOf(call Call) (used *uint64, cost uint64) {
+	if call.IsCast {
+		return &c.castBytes, uint64(len(call.Request)) + castOverhead
+	}
+	return &c.bytes, Cost(call.Request)
 }
 
 // Send passes the queued calls to the leader of the term, oldest first.
@@ -166,7 +198,8 @@ func (c *Calls) Done(seq uint64) bool {
 	call, waits := c.pending[seq]
 	if waits {
 		delete(c.pending, seq)
-		c.bytes -= Cost(call.Request)
+		used, cost := c.roomOf(call.Call)
+		*used -= cost
 	}
 	return waits
 }

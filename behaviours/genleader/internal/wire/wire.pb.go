@@ -741,8 +741,9 @@ type Hello struct {
 	Durable       bool                   `protobuf:"varint,6,opt,name=durable,proto3" json:"durable,omitempty"`                   // it keeps its state through restarts
 	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"` // of the last entry of its log
 	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
-	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"` // always set: a leader of 0.8 gives a vote to a member without it
-	Thin          bool                   `protobuf:"varint,10,opt,name=thin,proto3" json:"thin,omitempty"`                        // it is outside Raft
+	OddSeats      bool                   `protobuf:"varint,9,opt,name=odd_seats,json=oddSeats,proto3" json:"odd_seats,omitempty"`                 // always set: a leader of 0.8 gives a vote to a member without it
+	Thin          bool                   `protobuf:"varint,10,opt,name=thin,proto3" json:"thin,omitempty"`                                        // it is outside Raft
+	ConfirmsCasts bool                   `protobuf:"varint,11,opt,name=confirms_casts,json=confirmsCasts,proto3" json:"confirms_casts,omitempty"` // it reads Call.cast; release 0.8 does not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -843,6 +844,13 @@ func (x *Hello) GetOddSeats() bool {
 func (x *Hello) GetThin() bool {
 	if x != nil {
 		return x.Thin
+	}
+	return false
+}
+
+func (x *Hello) GetConfirmsCasts() bool {
+	if x != nil {
+		return x.ConfirmsCasts
 	}
 	return false
 }
@@ -1867,6 +1875,7 @@ type Call struct {
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
 	Request       []byte                 `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
 	Session       uint64                 `protobuf:"fixed64,4,opt,name=session,proto3" json:"session,omitempty"` // if set, the call is done only while this session of its caller lasts
+	Cast          bool                   `protobuf:"varint,5,opt,name=cast,proto3" json:"cast,omitempty"`        // the request is for HandleLeaderCast, and the answer only confirms it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1927,6 +1936,13 @@ func (x *Call) GetSession() uint64 {
 		return x.Session
 	}
 	return 0
+}
+
+func (x *Call) GetCast() bool {
+	if x != nil {
+		return x.Cast
+	}
+	return false
 }
 
 // Answered is the leader's answer to a call that needed no broadcast.
@@ -2014,6 +2030,7 @@ func (x *Answered) GetApplied() uint64 {
 	return 0
 }
 
+// Cast is a cast that is not confirmed, from or to a member of release 0.8.
 type Cast struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -3588,7 +3605,7 @@ const file_gendac_genleader_v1_wire_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\x04R\x02id\x12\x18\n" +
-	"\awitness\x18\x04 \x01(\bR\awitness\"\x89\x02\n" +
+	"\awitness\x18\x04 \x01(\bR\awitness\"\xb0\x02\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x19\n" +
@@ -3601,7 +3618,8 @@ const file_gendac_genleader_v1_wire_proto_rawDesc = "" +
 	"last_index\x18\b \x01(\x04R\tlastIndex\x12\x1b\n" +
 	"\todd_seats\x18\t \x01(\bR\boddSeats\x12\x12\n" +
 	"\x04thin\x18\n" +
-	" \x01(\bR\x04thin\"8\n" +
+	" \x01(\bR\x04thin\x12%\n" +
+	"\x0econfirms_casts\x18\v \x01(\bR\rconfirmsCasts\"8\n" +
 	"\x04Join\x120\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.gendac.genleader.v1.HelloR\x05hello\"\x97\x01\n" +
 	"\bStranded\x12\x16\n" +
@@ -3691,12 +3709,13 @@ const file_gendac_genleader_v1_wire_proto_rawDesc = "" +
 	"\tgiving_up\x18\x15 \x01(\x04R\bgivingUp\x12\x18\n" +
 	"\astalled\x18\x1e \x01(\bR\astalled\x12\x14\n" +
 	"\x05links\x18\x1f \x01(\rR\x05links\x12\x16\n" +
-	"\x06lapsed\x18  \x01(\bR\x06lapsed\"`\n" +
+	"\x06lapsed\x18  \x01(\bR\x06lapsed\"t\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x18\n" +
 	"\arequest\x18\x03 \x01(\fR\arequest\x12\x18\n" +
-	"\asession\x18\x04 \x01(\x06R\asession\"\x9a\x01\n" +
+	"\asession\x18\x04 \x01(\x06R\asession\x12\x12\n" +
+	"\x04cast\x18\x05 \x01(\bR\x04cast\"\x9a\x01\n" +
 	"\bAnswered\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05reply\x18\x02 \x01(\fR\x05reply\x12\x1e\n" +

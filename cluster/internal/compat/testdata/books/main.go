@@ -43,6 +43,11 @@ func do(n *node.Node, verb string) (off int, err error) {
 	switch verb {
 	case "transfer", "panic":
 		_, err = bank.Call(ctx, n.System(), verb == "panic")
+	case "cast": // returns how many transfers the cast has made
+		before, _ := bank.Call(ctx, n.System(), false)
+		_ = bank.Cast(ctx, n.System(), false)
+		after, err := bank.Call(ctx, n.System(), false)
+		return after.Credited - before.Credited - 1, err
 	case "lead":
 		var g *genleader.Group
 		if g, err = bank.Group(ctx, n.System()); err == nil {
