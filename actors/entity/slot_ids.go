@@ -13,7 +13,8 @@ import (
 //  1. The slot adds each id before its write, and lists only while no batch waits. So they lack only what another has written.
 //  2. They do not count if the store may have changed behind the unit's back since their listing, and they end with the actor.
 //  3. Should they still lack an id, the store refuses the second reply together with its turn. That raises a doubt, so the next attempt reads.
-//  4. A key with too many ids for a listing reads those of its queued calls together. It leaves out the ids that wait in a batch.
+//  4. The first call only reads its own reply, so old replies do not slow an activation.
+//  5. A key with too many ids for a listing reads those of its queued calls together. It leaves out the ids that wait in a batch.
 type requestIDs struct {
 	knownids.Set
 	listedAt time.Duration // on the unit's clock
@@ -35,6 +36,7 @@ func (s *slot) storedReply(id string) ([]byte, error) {
 	}
 	if s.ids == nil || conn.Doubts(s.ids.listedAt) {
 		s.ids = &requestIDs{listedAt: s.unit.clock()}
+		return s.lookAhead(id)
 	}
 	if limit := s.ids.Wants(); limit > 0 && s.batch == nil {
 		if err := s.listIDs(limit); err != nil {

@@ -49,8 +49,8 @@ func TestALiveEntityKnowsItsIDs(t *testing.T) {
 			s.saw("a:read", calls)
 		}
 		round()
-		if n := store.count.Load(); n != 0 {
-			s.t.Errorf("%d new ids were looked up", n)
+		if n := store.count.Load(); n != 1 {
+			s.t.Errorf("%d new ids were looked up, and only the first needs that", n)
 		}
 		round()
 		s.restart()

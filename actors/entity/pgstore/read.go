@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"database/sql"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -66,8 +67,12 @@ func (s *Store) ReplyIDs(ctx context.Context, of storage.Address, limit int) (id
 	if err := s.listings.do(ctx, r, len(r.Key)+limit*usualID); err != nil {
 		return nil, false, harmless(err)
 	}
-	for _, found := range r.rows {
-		ids = append(ids, string(found.name))
+	if len(r.rows) == 0 {
+		return nil, true, nil
+	}
+	for rest := r.rows[0].body; len(rest) > 0; {
+		end := lengthBytes + int(binary.BigEndian.Uint32(rest))
+		ids, rest = append(ids, string(rest[lengthBytes:end])), rest[end:]
 	}
 	return ids, len(ids) <= limit, nil
 }
@@ -115,8 +120,13 @@ func readAll(ctx context.Context, conn *sql.Conn, reads []*read) error {
 	return answerAll(ctx, conn, `SELECT * FROM gendac_entity_read_v1($1::text::json) WHERE `+onPrimary, reads)
 }
 
+// lengthBytes is the size of what int4send makes.
+const lengthBytes = 4
+
+// listAll gives a key one row, whose body has each id behind its length. A row for each id would cost more than the call that it serves.
 func listAll(ctx context.Context, conn *sql.Conn, reads []*read) error {
-	return answerAll(ctx, conn, `SELECT * FROM gendac_entity_ids_v1($1::text::json) WHERE `+onPrimary, reads)
+	return answerAll(ctx, conn, `SELECT o_read, 0, 0, '', '', '', string_agg(int4send(length(o_name)) || o_name, '')
+		FROM gendac_entity_ids_v1($1::text::json) WHERE `+onPrimary+` GROUP BY o_read`, reads)
 }
 
 func answerAll(ctx context.Context, conn *sql.Conn, statement string, reads []*read) error {
