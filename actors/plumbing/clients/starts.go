@@ -2,6 +2,7 @@ package clients
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -16,12 +17,40 @@ var (
 )
 
 // Starts returns the words of a command line, such as "docker run", that start a service which outlives the command; "" if there are none.
-// Unlike In, it passes over a client that only looks at a service or connects to it, as "docker logs" and "kubectl proxy" do.
+// Unlike In, it passes over a client that only looks at a service or connects to it, as "docker logs" and "kubectl proxy" do, and over a job
+// before an exec.
 func Starts(line []string) string {
 	if In(line) == "" {
 		return ""
 	}
-	words := wordsOf(line)
+	before, last := cutAtExec(strings.Join(line, " "))
+	for _, step := range strings.Split(before, "&&") {
+		words := wordsOf([]string{step})
+		if starts := startsIn(words); starts != "" && !isJob(starts, words) {
+			return starts
+		}
+	}
+	return startsIn(wordsOf([]string{last}))
+}
+
+var thenExec = regexp.MustCompile(`&&\s*exec\s`)
+
+// cutAtExec splits a script into the steps that must succeed before an exec, and the rest.
+func cutAtExec(script string) (before, last string) {
+	if at := thenExec.FindStringIndex(script); at != nil {
+		return script[:at[0]], script[at[1]:]
+	}
+	return "", script
+}
+
+var detaches = regexp.MustCompile(`^(--detach|-[a-z]*d[a-z]*$)`)
+
+// isJob reports whether a step that must succeed first waits for the end of its container, as a migration does.
+func isJob(starts string, words []string) bool {
+	return strings.HasSuffix(starts, " run") && slices.Contains(words, "--rm") && !slices.ContainsFunc(words, detaches.MatchString)
+}
+
+func startsIn(words []string) string {
 	for i, word := range words {
 		switch client := path.Base(word); {
 		case client == "systemd-run" && !slices.Contains(words[i:], "--scope"): // a scope's process is a descendant

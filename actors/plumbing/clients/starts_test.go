@@ -23,6 +23,13 @@ func TestOnlyACommandThatStartsAServiceCounts(t *testing.T) {
 		"kubectl -n shop run web --attach":           "kubectl run",
 		"systemd-run --wait web":                     "systemd-run",
 
+		"sh -c docker run --rm -d db && exec ./server":           "docker run",
+		"sh -c docker run --rm -itd db && exec ./server":         "docker run",
+		"sh -c docker start db && exec ./server":                 "docker start",
+		"sh -c docker run --rm web && echo done":                 "docker run",
+		"sh -c docker run --rm migrate && exec docker start web": "docker start",
+		"sh -c docker run --rm migrate && exec ./server":         "",
+
 		"systemd-run --scope web":                   "",
 		"kubectl proxy":                             "",
 		"kubectl -n shop port-forward svc/run 8080": "",
