@@ -303,6 +303,15 @@ func (b *backlog) actorEnded(a *treeActor) {
 	b.acquit(q)
 }
 
+func (b *backlog) skippedTicks() (ticks int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, q := range b.queues {
+		ticks += q.skipped
+	}
+	return ticks
+}
+
 // lost returns how many accepted messages no handler has got. Some may be left in the mailbox of an abandoned actor.
 func (b *backlog) lost() int {
 	b.mu.Lock()

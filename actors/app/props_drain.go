@@ -92,11 +92,12 @@ func happens(ctx context.Context, isTrue func() bool) bool {
 
 // Lost implements departure.Tree.
 func (g *mailGuard) Lost() (messages int) {
+	ticks := 0
 	if b := g.tree.backlog.Load(); b != nil {
-		messages = b.lost()
+		messages, ticks = b.lost(), b.skippedTicks()
 	}
 	if g.isCutShort.Load() {
-		messages = max(messages, int(g.dropped.Load()))
+		messages = max(messages, int(g.dropped.Load())-ticks)
 	}
 	return messages
 }

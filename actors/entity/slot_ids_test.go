@@ -91,6 +91,7 @@ func TestAReplyThatAppearsBehindAnEntitysBackCounts(t *testing.T) {
 			withKnownIDs(t, func(s stage, store *lookups) {
 				s.says("other", "1", "add x", "x")
 				s.says("a", "2", "read", "")
+				s.says("a", "3", "read", "") // the second call lists the ids
 				value, _ := store.Reply(s.t.Context(), at("other"), "1")
 				writer := storage.Owner{Group: "notes", Unit: "notes/9", Epoch: 1}
 				s.must(store.Open(s.t.Context(), writer))

@@ -143,7 +143,7 @@ func (c *core) alarms() {
 		c.heartbeat()
 	}
 	c.carryOut(c.lease.Expire(c.now)...)
-	if c.phase != Departed && !c.at[leaveBy].IsZero() && (c.due(leaveBy) || c.rounds == nil && !c.calls.AwaitsOutcome()) {
+	if c.mayDepart() {
 		c.depart()
 	}
 	c.carryOut(c.calls.Expire(c.now)...)

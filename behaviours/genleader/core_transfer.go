@@ -316,6 +316,13 @@ func (c *core) leave() {
 	}
 }
 
+func (c *core) mayDepart() bool {
+	if c.phase == Departed || c.at[leaveBy].IsZero() {
+		return false
+	}
+	return c.due(leaveBy) || c.rounds == nil && !c.calls.AwaitsOutcome()
+}
+
 func (c *core) depart() {
 	c.at[leaveBy] = time.Time{}
 	c.enter(Departed)

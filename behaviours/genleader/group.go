@@ -42,7 +42,7 @@ type Group struct {
 	waiters  sync.Pool // at whose channels nobody sends any more
 
 	questions    atomic.Int64 // that the actor has not taken: see ask
-	relayedCasts atomic.Int64 // of thin members, whose outcome is not known yet
+	relayedCasts atomic.Int64 // the casts of thin members whose outcome is not known yet
 
 	gone   chan struct{} // closed when the actor has ended and answers nobody any more
 	ended  chan struct{} // closed when the storage is closed, too

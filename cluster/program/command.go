@@ -42,10 +42,7 @@ func (p Program) run(ctx context.Context, name string, args []string, stdout, st
 	}
 	text := strings.Join(strings.Fields(err.Error()), " ")
 	fmt.Fprintf(stderr, "%s: %s\n", name, strings.TrimPrefix(text, "node: "))
-	if nodecmd.IsUsage(err) {
-		return admin.ExitUsage
-	}
-	return admin.ExitOther
+	return nodecmd.ExitStatus(err, admin.ExitOther)
 }
 
 func (p Program) command(name string, own *flag.FlagSet) *cobra.Command {

@@ -31,6 +31,9 @@ func TestMain(m *testing.M) {
 	if groups[0] == "switchboard" {
 		switchboard().Main()
 	}
+	if groups[0] == "forgetful" {
+		forgetful().Main()
+	}
 	farewell := flag.String("farewell", "", "a key that Run adds to at its end, or fail")
 	p := Program{Cluster: "tally", Run: func(ctx context.Context, n *node.Node) error {
 		switch *farewell {

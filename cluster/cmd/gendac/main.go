@@ -95,10 +95,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	if !started {
 		err = explained(cmd, err)
 	}
-	status := exitStatus(err)
-	if nodecmd.IsUsage(err) {
-		status = exitUsage
-	}
+	status := nodecmd.ExitStatus(err, exitStatus(err))
 	tell(stderr, err, status, wantsJSON(cmd, args))
 	return status
 }

@@ -82,7 +82,6 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			problems = append(problems, n.Groups.Leave(ctx), n.group.Leave(ctx))
 			n.transport.Part(ctx)
 		}
-		problems = append(problems, n.losses.err())
 		go n.end(reason)
 	} else {
 		n.roster.toldToStop.Store(true)
@@ -92,7 +91,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	case <-ctx.Done():
 		problems = append(problems, fmt.Errorf("node: not everything has ended: %w", context.Cause(ctx)))
 	}
-	return errors.Join(problems...)
+	return errors.Join(append(problems, n.losses.err())...)
 }
 
 // windDown waits for the instances, and then for the routers. Its error is that of awaitStopped.

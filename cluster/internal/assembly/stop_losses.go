@@ -10,6 +10,9 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
+// ErrIncomplete is in the error of a stop that has lost accepted messages or a handover.
+var ErrIncomplete = errors.New("incomplete")
+
 // stopLosses collects what the instances lose during the stop of their member, for its exit status.
 type stopLosses struct {
 	mu       sync.Mutex
@@ -42,7 +45,7 @@ func (l *stopLosses) err() error {
 	defer l.mu.Unlock()
 	var all []error
 	for _, instance := range slices.Sorted(maps.Keys(l.why)) {
-		all = append(all, fmt.Errorf("node: the stop of %s is incomplete: %s", instance, l.why[instance]))
+		all = append(all, fmt.Errorf("node: the stop of %s is %w: %s", instance, ErrIncomplete, l.why[instance]))
 	}
 	return errors.Join(all...)
 }

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
@@ -56,9 +58,16 @@ func runNode(ctx context.Context, f nodeFlags, stderr io.Writer) error {
 	failure := f.serve(ctx, n, f.greeter(cfg.Logger, stderr), stderr)
 	select {
 	case <-n.Done():
-		return cmp.Or(endOf(n), failure)
+		if err := cmp.Or(endOf(n), failure); err != nil {
+			return err
+		}
+		return n.Stop(context.Background(), node.Force()) // a command has stopped the member, and only Stop tells what that has lost
 	default:
-		return errors.Join(failure, stop(n, cfg))
+		err := stop(n, cfg)
+		if failure != nil && err != nil {
+			return fmt.Errorf("%w; %v", failure, err) //nolint:errorlint // the failure decides the exit status, so that the member is restarted
+		}
+		return cmp.Or(failure, err)
 	}
 }
 
@@ -76,6 +85,21 @@ func stop(n *node.Node, cfg node.Config) error {
 		return fmt.Errorf("node: stop: %w", err)
 	}
 	return nil
+}
+
+// exitIncomplete is the exit status of a member that was told to stop, and has lost work in that. The shipped unit does not restart it.
+const exitIncomplete = 7
+
+// ExitStatus returns the exit status for the errors that have their own, and otherwise fallback.
+func ExitStatus(err error, fallback int) int {
+	switch {
+	case IsUsage(err):
+		return admin.ExitUsage
+	case errors.Is(err, assembly.ErrIncomplete):
+		return exitIncomplete
+	default:
+		return fallback
+	}
 }
 
 // endOf is why a member failed; nil if somebody stopped it, or removed it from the cluster.

@@ -32,7 +32,7 @@ const castsEndEvery = time.Second
 type Calls struct {
 	pending   map[uint64]*pendingCall
 	bytes     uint64   // the Cost of all pending calls
-	castBytes uint64   // that of the casts, which have their own room
+	castBytes uint64   // the room that casts take, apart from that of calls
 	queue     []uint64 // calls to be sent, oldest first
 	lastSent  uint64   // the term that calls were sent in last
 
