@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -13,10 +14,11 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// These say how many messages a router keeps. Further ones become dead letters.
+// These say how many messages a router keeps. Further ones become dead letters. Their bytes count against the member's quota.Budget.
 const (
 	maxWaiting       = 1024    // while nobody is active
 	maxWaitingInMove = 1 << 16 // during a move or a failover, and until the door of the next activation is open
@@ -56,6 +58,9 @@ func (all *Routers) Close() {
 // each for up to 100 s. While no member is chosen, as after a halt, 1,024 wait for process.DefaultTimeout. What does not arrive becomes a dead
 // letter. A call that gets process.ErrNoProc was not handled, and may be repeated.
 //
+// What waits in a router, or for the instance, also has a limit in bytes, which follows from the member's memory. Beyond it a call gets
+// process.ErrOverload, and any other message becomes a dead letter.
+//
 // The router may be subscribed to a topic of Proto.Actor's PubSub. It acknowledges each delivery, and passes its events on one by one.
 func (t *Target) Router() *actor.PID {
 	all := t.routers
@@ -67,6 +72,7 @@ func (t *Target) Router() *actor.PID {
 	patient := *t
 	patient.atOnce = false // the router is for everybody
 	r := &router{target: &patient, me: t.system.NewLocalPID(departure.RouterID(t.instance))}
+	r.account.Budget, r.account.Instance = process.QuotaOf(t.system), t.instance
 	r.life, r.stop = context.WithCancel(context.Background())
 	if all.over {
 		r.stop()
@@ -81,12 +87,13 @@ func (t *Target) Router() *actor.PID {
 }
 
 type router struct {
-	target *Target
-	me     *actor.PID
-	life   context.Context
-	stop   func()
-	work   sync.WaitGroup // what goes on beside its senders
-	box    returnBox
+	target  *Target
+	me      *actor.PID
+	life    context.Context
+	stop    func()
+	work    sync.WaitGroup // what goes on beside its senders
+	box     returnBox
+	account quota.Account // has the bytes of waiting
 
 	mu       routerLock
 	over     bool
@@ -112,6 +119,7 @@ type router struct {
 type waiting struct {
 	envelope any
 	number   uint64
+	size     int64 // set while the message is among router.waiting
 	since    time.Time
 	isBack   bool // the message has come back, so its future is followed already
 }
@@ -147,7 +155,7 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 	}
 	at, _ := r.target.locate()
 	room := capacity(r.target.isPlaced() || r.move.isUnderWay())
-	if len(r.waiting) >= room && at != r.absent { // no room to wait for the knocks, so assume that the door is open
+	if isFull := len(r.waiting) >= room || !r.account.HasRoom(); isFull && at != r.absent { // no room to wait for the knocks, so assume that the door is open
 		r.open, r.mayReturn = at, r.mayReturn && at == r.at
 		if r.flush() && r.pass(next) {
 			return
@@ -157,21 +165,32 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		r.giveUp(envelope)
 		return
 	}
+	if !r.account.HasRoom() {
+		r.overflow(envelope)
+		return
+	}
 	next.since = time.Now()
-	r.waiting = append(r.waiting, next)
+	r.keep(len(r.waiting), next)
+}
+
+// keep puts a message at a place among those that wait. It is called with mu held.
+func (r *router) keep(place int, w waiting) {
+	w.size = doors.SizeOf(w.envelope)
+	r.account.Charge(w.size)
+	r.waiting = slices.Insert(r.waiting, place, w)
 	r.beginDrain()
 }
 
-// A topicDelivery is a batch of events from PubSub. It cannot cross members, and a dead letter of it ends the subscription.
-type topicDelivery interface {
-	actor.MessageBatch
-	actor.AutoRespond
+// overflow refuses a message for want of memory. It is called with mu held.
+func (r *router) overflow(envelope any) {
+	r.mu.afterUnlock(func() { doors.Overflow(r.target.system, &r.account, r.me, envelope) })
 }
 
-// unpackDelivery routes the events of a delivery, and reports whether a message is one.
+// unpackDelivery routes the events of a delivery of PubSub, and reports whether a message is one. A delivery cannot cross members, and
+// a dead letter of it ends the subscription.
 func (r *router) unpackDelivery(envelope any) bool {
 	_, msg, sender := actor.UnwrapEnvelope(envelope)
-	delivery, isDelivery := msg.(topicDelivery)
+	delivery, isDelivery := msg.(process.TopicDelivery)
 	if !isDelivery || !process.HasPubSub(r.target.system) {
 		return false
 	}
@@ -269,7 +288,8 @@ func (r *router) drained() bool {
 func (r *router) flush() bool {
 	for r.requeue(); len(r.waiting) > 0; r.requeue() {
 		next := r.waiting[0]
-		if r.isForsaken(next) { // a move must not carry on a backlog that nobody waits for
+		r.account.Release(next.size) // first, so that a door of this member does not find the message counted twice
+		if r.isForsaken(next) {      // a move must not carry on a backlog that nobody waits for
 			r.mu.afterUnlock(func() { r.drop(next.envelope) })
 			if next.isBack {
 				r.vacant = cmp.Or(r.vacant, next.number)
@@ -279,6 +299,7 @@ func (r *router) flush() bool {
 				r.placedAt = time.Now()
 			}
 			if time.Now().Before(r.expiry(next)) {
+				r.account.Charge(next.size)
 				return false
 			}
 			r.giveUp(next.envelope)
@@ -286,6 +307,7 @@ func (r *router) flush() bool {
 		r.waiting[0] = waiting{}
 		r.waiting = r.waiting[1:]
 	}
+	r.waiting = nil // lets go of the array
 	return true
 }
 
@@ -312,6 +334,7 @@ func (r *router) end() {
 	r.mu.Lock()
 	left := r.waiting
 	r.over, r.waiting = true, nil
+	r.account.Close()
 	r.releaseFutures()
 	r.mu.Unlock()
 	r.stop()
@@ -378,6 +401,10 @@ func (r *router) pass(next waiting) bool {
 		next.number, r.vacant = min(next.number, r.vacant), 0
 	}
 	switch proc := proc.(type) {
+	case *doors.Door:
+		if refuse := proc.Offer(pid, envelope, r.me.GetAddress(), next.number); refuse != nil {
+			r.mu.afterUnlock(refuse)
+		}
 	case process.Routed:
 		proc.SendRouted(pid, envelope, r.me.GetAddress(), next.number)
 	case farDoor:

@@ -98,9 +98,12 @@ func (r *router) requeue() {
 		}
 		r.hold(r.at)
 		r.move.seenAt = time.Now()
+		if !r.account.HasReserve() {
+			r.overflow(msg.envelope)
+			continue
+		}
 		place, _ := slices.BinarySearchFunc(r.waiting, msg.number, func(w waiting, number uint64) int { return cmp.Compare(w.number, number) })
-		r.waiting = slices.Insert(r.waiting, place, msg.waiting)
-		r.beginDrain()
+		r.keep(place, msg.waiting)
 	}
 }
 

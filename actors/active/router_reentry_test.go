@@ -49,6 +49,19 @@ func TestWhoeverHearsOfARoutersLossMaySendToThatRouter(t *testing.T) {
 				s.send(wrapperspb.Int64(1))
 			}
 		},
+		"the router has no memory left": func(s scene) {
+			process.QuotaOf(s.system).SetLimit(1 << 10)
+			for range 10 {
+				s.send(wrapperspb.Int64(1))
+			}
+		},
+		"the door has no memory left": func(s scene) {
+			process.QuotaOf(s.system).SetLimit(1 << 10)
+			s.receive(2, func(any) { time.Sleep(time.Second) })
+			for range 10 {
+				s.send(wrapperspb.Int64(1))
+			}
+		},
 		"a message cannot be encoded": func(s scene) {
 			openThere(s)
 			s.send(make(chan int))

@@ -267,6 +267,9 @@ func (i *invoker) InvokeUserMessage(msg any) {
 		defer b.endTurn(a)
 	}
 	if p, isPosted := msg.(*posted); isPosted {
+		if p.stamp.Ticket == 0 { // claim releases the others
+			g.role().departure.Meter.Begin()
+		}
 		g.posted = p
 		i.hostContext.InvokeUserMessage(&p.envelope)
 		g.posted = nil

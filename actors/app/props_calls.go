@@ -101,6 +101,13 @@ func (r *callRoute) present() *callee {
 	return r.callee
 }
 
+// holding returns how many messages wait for the next callee.
+func (r *callRoute) holding() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.held)
+}
+
 func (c *callee) runs() bool { return c != nil && c.proc != nil && c.living > 0 }
 
 // send delivers, holds or refuses a message. It returns false if the tree has never had a callee.

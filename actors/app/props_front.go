@@ -22,6 +22,7 @@ func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp
 		return envelope.GetHeader(heldOffHeader) == ""
 	}
 	leaving := &g.role().departure
+	leaving.Meter.Begin()
 	if !g.serves() {
 		leaving.Close() // the controller may not know yet that the lease has ended
 	}
@@ -38,6 +39,15 @@ func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp
 	}
 	envelope.Header = map[string]string{heldOffHeader: "yes"} // the sender may use its own map again
 	return false
+}
+
+// Waiting implements departure.Queued.
+func (g *mailGuard) Waiting() int {
+	messages := g.route.holding()
+	for _, a := range g.tree.livingFronts() {
+		messages += max(a.backlog(), 0)
+	}
+	return messages
 }
 
 // turnAway refuses a message that no actor will get, unless it goes back through the door.

@@ -267,7 +267,7 @@ func refuse(l *life, msg any) {
 		l.refuse(body)
 	case *actor.Touch:
 		l.refuseTouch(msg)
-	case topicDelivery:
+	case TopicDelivery:
 		refuseDelivery(l.plane.system, l.self, body, msg)
 	case *fired, *Down, *Exited, *exitSignal, *followUp, actor.AutoReceiveMessage: // nobody's loss
 	default:

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/internal/hostapi"
 	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/plumbing/sched"
 )
 
@@ -51,6 +52,7 @@ type plane struct {
 
 	outcomes outcomes.Board
 	gate     sched.Gate
+	quota    quota.Budget
 }
 
 var planeID = extensions.NextExtensionID()
@@ -118,6 +120,9 @@ func NewSystem(options ...actor.ConfigOption) *actor.ActorSystem {
 
 // tables is how many tables of 32 maps each NewSystem keeps.
 const tables = 16
+
+// QuotaOf returns the budget of the messages that wait for the applications of a member; programs have no use for it.
+func QuotaOf(system *actor.ActorSystem) *quota.Budget { return &planeOf(system).quota }
 
 // GateOf returns the gate at which the handlers of a member give way to its heartbeats; programs have no use for it.
 func GateOf(system *actor.ActorSystem) *sched.Gate { return &planeOf(system).gate }

@@ -37,8 +37,8 @@ type vacancies struct {
 	byID map[string]*vacancy // nil until dead letters are intercepted
 }
 
-// A topicDelivery is a batch of events from PubSub.
-type topicDelivery interface {
+// A TopicDelivery is a batch of events from PubSub. Programs have no use for it.
+type TopicDelivery interface {
 	actor.MessageBatch
 	actor.AutoRespond
 }
@@ -103,7 +103,7 @@ func (all *vacancies) find(id string) *vacancy {
 // intercept holds or acknowledges a delivery to a vacancy. It takes the sender off the letter, so that Proto.Actor does not answer.
 func (all *vacancies) intercept(system *actor.ActorSystem, letter *actor.DeadLetterEvent) {
 	pid, sender := letter.PID, letter.Sender
-	delivery, isDelivery := letter.Message.(topicDelivery)
+	delivery, isDelivery := letter.Message.(TopicDelivery)
 	if !isDelivery || sender == nil || pid.GetAddress() != system.Address() {
 		return
 	}
@@ -136,7 +136,7 @@ func (v *vacancy) deliverLater(system *actor.ActorSystem, pid *actor.PID, envelo
 
 // refuseDelivery takes a delivery from the mailbox of an actor that has ended. The actor may have handled some of its events, so it is
 // acknowledged and not held. If the actor gets no successor, the topic learns that from the next delivery.
-func refuseDelivery(system *actor.ActorSystem, pid *actor.PID, delivery topicDelivery, envelope any) {
+func refuseDelivery(system *actor.ActorSystem, pid *actor.PID, delivery TopicDelivery, envelope any) {
 	if sender := actor.UnwrapEnvelopeSender(envelope); sender != nil && hostapi.HasPubSub(system) {
 		system.Root.Send(sender, delivery.GetAutoResponse(nil))
 		envelope = delivery

@@ -68,6 +68,9 @@ type Departure struct {
 	// Journals is above the persistent actors of the role. It is closed before a successor may start.
 	Journals journal.Fence
 
+	// Meter bounds what waits behind the door while that is open.
+	Meter Meter
+
 	tree atomic.Pointer[Tree]
 
 	returning   sync.WaitGroup // counts the goroutine that sends the inbox back
@@ -115,6 +118,7 @@ func (d *Departure) advance(next Phase) {
 		defer d.returning.Done()
 	}
 	d.mu.Unlock()
+	d.Meter.stop()
 	for _, m := range unseen { // without the lock, since a refusal or a dead letter may run user code
 		sendBack(m.envelope, m.stamp)
 	}

@@ -27,7 +27,7 @@ type unseen struct {
 	stamp    Stamp
 }
 
-// keptCapacity is the size up to which the array of an empty inbox is used again.
+// keptCapacity is the size up to which the array of an empty queue is used again.
 const keptCapacity = 256
 
 func (b *inbox) takeThrough(ticket uint64) {
@@ -36,18 +36,22 @@ func (b *inbox) takeThrough(ticket uint64) {
 	}
 	next := b.head + int(ticket-b.claimed)
 	clear(b.unseen[b.head:next])
-	b.head, b.claimed = next, ticket
-	if b.head < len(b.unseen)-b.head {
-		return
+	b.unseen, b.head = compacted(b.unseen, next)
+	b.claimed = ticket
+}
+
+// compacted returns a queue whose elements begin at head, and its new head. It moves them to the front once they are the smaller half.
+func compacted[E any](queue []E, head int) ([]E, int) {
+	left := queue[head:]
+	switch {
+	case head < len(left):
+		return queue, head
+	case cap(queue) > max(keptCapacity, 4*len(left)):
+		return append([]E(nil), left...), 0
 	}
-	left := b.unseen[b.head:]
-	if cap(b.unseen) > max(keptCapacity, 4*len(left)) {
-		b.unseen = append([]unseen(nil), left...)
-	} else {
-		b.unseen = append(b.unseen[:0], left...)
-		clear(left)
-	}
-	b.head = 0
+	queue = append(queue[:0], left...)
+	clear(left)
+	return queue, 0
 }
 
 func (b *inbox) empty() []unseen {

@@ -94,6 +94,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 		target.closed.sentBack = d.replaced.sentBack
 	}
 	target.departure.SetWayBack(target.closed.sendBack)
+	target.departure.StartMeter(process.QuotaOf(system), instance)
 	d.target.Store(target)
 	return func() {
 		d.isShut.Store(true)
@@ -158,6 +159,11 @@ func (*Message) IgnoreDeadLetterLogging() {}
 // Take returns what was sent, or false if the door has closed since. The message has then gone back to its router or was refused, so that
 // a caller can ask the next activation. A message without a way back is still taken during a drain, and is a dead letter after it.
 func (m *Message) Take() (msg any, ok bool) {
+	m.target.departure.Meter.Begin()
+	return m.take()
+}
+
+func (m *Message) take() (msg any, ok bool) {
 	leaving := m.target.departure
 	if !m.target.role.Active() {
 		leaving.Close() // the controller may not know yet that the lease has ended
@@ -182,7 +188,7 @@ func (m *Message) PassOn() (msg any, ok bool) {
 	msg = actor.UnwrapEnvelopeMessage(m.envelope)
 	_, isBatch := msg.(actor.MessageBatch) // its parts are handled before it, so a successor would get them twice
 	if isBatch || m.stamp.Ticket == 0 || m.target.departure.Phase() != departure.Open {
-		return m.Take()
+		return m.take()
 	}
 	m.envelope = m.stamp.PutOn(m.envelope)
 	return msg, true
@@ -206,18 +212,26 @@ func (d *Door) SendUserMessage(me *actor.PID, envelope any) { d.SendRouted(me, e
 
 // SendRouted implements process.Routed.
 func (d *Door) SendRouted(me *actor.PID, envelope any, router string, number uint64) {
+	if refuse := d.Offer(me, envelope, router, number); refuse != nil {
+		refuse()
+	}
+}
+
+// Offer is SendRouted, but returns the function that refuses a message for which there is no room. A router calls that without its lock,
+// since a subscriber of dead letters may send to the router.
+func (d *Door) Offer(me *actor.PID, envelope any, router string, number uint64) (refuse func()) {
 	target, msg := d.target.Load(), actor.UnwrapEnvelopeMessage(envelope)
 	if target == nil && d.replaced != nil {
 		d.replaced.SendRouted(me, envelope, router, number)
-		return
+		return nil
 	}
 	if target == nil || IsPoison(msg) {
 		Refuse(me, msg)
-		return
+		return nil
 	}
 	if target.departure.Phase() != departure.Open { // the door may not be shut yet
 		target.closed.SendRouted(me, envelope, router, number)
-		return
+		return nil
 	}
 	if call, is := msg.(*process.Request); is && isForDoor(call.Body) {
 		if k, is := call.Body.(knock); is {
@@ -227,19 +241,25 @@ func (d *Door) SendRouted(me *actor.PID, envelope any, router string, number uin
 			report.addTo(d.TallyFor(nil))
 		}
 		process.Respond(call.From, nil, nil)
-		return
+		return nil
 	}
 	stamp := departure.Stamp{Address: router, Number: number}
 	if d.replaced != nil && d.replaced.sentBack.wouldOvertake(stamp) {
 		target.closed.returns(envelope, stamp)
-		return
+		return nil
 	}
+	meter := &target.departure.Meter
+	if !meter.HasRoom() {
+		return func() { Overflow(target.closed.system, &meter.Account, me, envelope) }
+	}
+	meter.Add(SizeOf(envelope))
 	toInstance := func(ticketed departure.Stamp) {
 		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, envelope: envelope, stamp: ticketed})
 	}
 	if !target.departure.Accept(envelope, stamp, toInstance) {
 		target.closed.SendRouted(me, envelope, router, number)
 	}
+	return nil
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.

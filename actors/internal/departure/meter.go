@@ -1,0 +1,101 @@
+package departure
+
+import (
+	"sync"
+
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
+)
+
+// A Meter has the sizes of the messages that have passed a door and wait in mailboxes. A message does not carry its size, so:
+//
+//  1. When an actor begins a message that it knows to be the door's, the oldest size is released.
+//  2. A mailbox or a router may drop a message, and one without a stamp may look like any other. So before a message is refused, the
+//     meter keeps only as many of the latest sizes as the mailboxes have messages.
+//
+// The zero value measures nothing.
+type Meter struct {
+	quota.Account
+
+	mu      sync.Mutex
+	isOpen  bool
+	sizes   []int64 // from head on, the oldest first
+	head    int
+	charged int // counts all messages so far
+}
+
+// A Queued tree says how many messages wait at the actors that get the door's. It may count other messages too.
+type Queued interface{ Waiting() int }
+
+// StartMeter makes Meter count against a budget. The door calls it before it takes a message.
+func (d *Departure) StartMeter(budget *quota.Budget, instance string) {
+	m := &d.Meter
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.Budget == nil {
+		m.Budget, m.Instance, m.Recount = budget, instance, func() { m.keepLatest(d.waiting) }
+	}
+	m.isOpen = d.Phase() == Open
+}
+
+// waiting looks at the instance first, so that a message on its way to the tree is not missed.
+func (d *Departure) waiting() int {
+	messages := int(d.inMailbox.Load())
+	if tree, is := d.Tree().(Queued); is {
+		messages += tree.Waiting()
+	}
+	return messages
+}
+
+// Add counts a message that is about to pass the door.
+func (m *Meter) Add(size int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.isOpen {
+		m.sizes = append(m.sizes, size)
+		m.charged++
+		m.Charge(size)
+	}
+}
+
+// Begin says that one of the door's messages waits no more.
+func (m *Meter) Begin() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.releaseOldest(1)
+}
+
+// keepLatest calls waiting without the lock, since a mailbox may be the user's.
+func (m *Meter) keepLatest(waiting func() int) {
+	m.mu.Lock()
+	before := m.charged
+	m.mu.Unlock()
+	kept := waiting()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	kept += m.charged - before
+	m.releaseOldest(len(m.sizes) - m.head - kept)
+}
+
+// releaseOldest is called with mu held.
+func (m *Meter) releaseOldest(messages int) {
+	next := min(m.head+messages, len(m.sizes))
+	if next <= m.head {
+		return
+	}
+	var bytes int64
+	for _, size := range m.sizes[m.head:next] {
+		bytes += size
+	}
+	m.Release(bytes)
+	m.sizes, m.head = compacted(m.sizes, next)
+}
+
+// stop releases all: what has a way back now counts at its router.
+func (m *Meter) stop() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.isOpen {
+		m.isOpen, m.sizes, m.head = false, nil, 0
+		m.Close()
+	}
+}
