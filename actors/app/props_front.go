@@ -7,12 +7,12 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// heldOffHeader tells the other workers of a broadcast pool, which share an envelope, that its message has been sent back or refused.
+// heldOffHeader tells the other workers of a broadcast pool, which share an envelope, that its message has been sent back.
 const heldOffHeader = "gendac-held-off"
 
 // claim reports whether a front may have a message, which has otherwise gone back through the door or was refused. The stamp is either the
-// given one or in the header, and claim takes it off. A future that meets a jam is refused too, if it has come through a router.
-func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp departure.Stamp, isJammed bool) bool {
+// given one or in the header, and claim takes it off.
+func (g *mailGuard) claim(envelope *actor.MessageEnvelope, stamp departure.Stamp) bool {
 	g.stamps.Lock()
 	defer g.stamps.Unlock()
 	if stamp.Ticket == 0 {
@@ -27,15 +27,11 @@ func (g *mailGuard) claim(who *actor.PID, envelope *actor.MessageEnvelope, stamp
 		leaving.Close() // the controller may not know yet that the lease has ended
 	}
 	call, _ := envelope.Message.(*process.Request)
-	isClaimed := leaving.Claim(envelope, stamp, call)
-	if isClaimed && !isJammed {
+	if leaving.Claim(envelope, stamp, call) {
 		if departure.IsFutureRequest(envelope) {
 			envelope.Sender = g.awaitAnswerTo(envelope.Sender)
 		}
 		return true
-	}
-	if isClaimed {
-		g.jam.shed(func() { refuse(g.tree.system, who, envelope) })
 	}
 	envelope.Header = map[string]string{heldOffHeader: "yes"} // the sender may use its own map again
 	return false
@@ -52,7 +48,7 @@ func (g *mailGuard) Waiting() int {
 
 // turnAway refuses a message that no actor will get, unless it goes back through the door.
 func (g *mailGuard) turnAway(who *actor.PID, envelope *actor.MessageEnvelope) {
-	if g.claim(who, envelope, departure.Stamp{}, false) {
+	if g.claim(envelope, departure.Stamp{}) {
 		refuse(g.tree.system, who, envelope)
 	}
 }
@@ -70,11 +66,13 @@ func (g *mailGuard) passTo(proc actor.Process, pid *actor.PID, isRouter bool, en
 	proc.SendUserMessage(pid, delegate(envelope, pid, g.route.front()))
 }
 
-// keepsOut reports whether a front has sent a message back, or has refused it because of a jam.
+// keepsOut reports whether a front has sent a message back. For a call, it tells Request.Take of a backlog behind the front.
 func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
-	jam := &a.guard.jam
-	isJammed := departure.IsFutureRequest(envelope) && jam.refuses(a)
-	return !a.guard.claim(a.pid, envelope, a.postedStamp(envelope), isJammed) || jam.shedsCall(a, envelope)
+	g := a.guard
+	if _, isCall := envelope.Message.(*process.Request); isCall {
+		g.calls.Tally().LookBehind(g.tree.longestMailbox)
+	}
+	return !g.claim(envelope, a.postedStamp(envelope))
 }
 
 // refuseLate refuses a message that has come after the role. A refusal is not refused in its turn.
@@ -107,7 +105,7 @@ func (a *treeActor) reclaim(msg any) bool {
 	if a.isSoleTop() {
 		a.guard.role().departure.Close()
 	}
-	return a.isFront() && isEnvelope && !a.guard.claim(a.pid, envelope, stamp, false)
+	return a.isFront() && isEnvelope && !a.guard.claim(envelope, stamp)
 }
 
 // hasEndedWithFront reports whether an actor that has ended is a front, or was stopped because one above it or the whole tree is ending.

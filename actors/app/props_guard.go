@@ -30,7 +30,7 @@ type mailGuard struct {
 	dropped  atomic.Int64              // messages that descendants have missed because of the tree's end
 	stalled  atomic.Pointer[stall]     // the message for which the last check has failed
 	ended    func() <-chan struct{}    // calls watchEnd once
-	jam      jamWatch
+	calls    outcome.Counter
 	idleForm atomic.Pointer[spawnForm] // the form of the latest spawn
 
 	topIsRouter atomic.Bool // the top is a pool or a group
@@ -53,7 +53,7 @@ type treeEntry struct {
 func newGuard(declared *Actor, role *Context, s Start) *mailGuard {
 	g := &mailGuard{declared: declared, tree: newTree(role.System())}
 	g.route.guard = g
-	g.jam = jamWatch{tree: g.tree, calls: outcome.Counter{Board: process.Outcomes(role.System()), Subject: outcome.Subject{Instance: role.Instance()}}}
+	g.calls.Board, g.calls.Subject = process.Outcomes(role.System()), outcome.Subject{Instance: role.Instance()}
 	g.ended = sync.OnceValue(g.watchEnd)
 	g.enter(role, s)
 	return g

@@ -97,7 +97,7 @@ func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverCo
 	_, isTouch := envelope.Message.(*actor.Touch)
 	_, isBatch := envelope.Message.(actor.MessageBatch)
 	_, isAnswered := envelope.Message.(actor.AutoRespond)
-	if isTouch && a.isFront() && !a.guard.claim(a.pid, envelope, a.postedStamp(envelope), false) {
+	if isTouch && a.isFront() && !a.guard.claim(envelope, a.postedStamp(envelope)) {
 		return
 	}
 	endsDelivery := isBatch && isAnswered

@@ -26,6 +26,7 @@ type tree struct {
 	// stirred is signalled when isQuiet becomes false.
 	stirred chan struct{}
 	backlog atomic.Pointer[backlog] // nil unless a planned stop has found the tree busy
+	busiest atomic.Pointer[busiest] // nil until longestMailbox has searched
 
 	mu         sync.Mutex
 	actors     map[*actor.PID]*treeActor
@@ -106,6 +107,31 @@ func (t *tree) busy() (stalls []stall) {
 		}
 	}
 	return stalls
+}
+
+// A busiest is the result of one search for the longest mailbox behind the fronts.
+type busiest struct {
+	actor   *treeActor // nil if all those mailboxes were empty
+	foundAt time.Time
+}
+
+// longestMailbox returns the length of the longest mailbox behind the fronts. It searches the tree once a second at most.
+func (t *tree) longestMailbox() int {
+	found := t.busiest.Load()
+	if found == nil || time.Since(found.foundAt) >= time.Second {
+		found = &busiest{foundAt: time.Now()}
+		longest := 0
+		for _, a := range t.living() {
+			if length := a.backlog(); length > longest && !a.isFront() {
+				found.actor, longest = a, length
+			}
+		}
+		t.busiest.Store(found)
+	}
+	if found.actor == nil {
+		return 0
+	}
+	return found.actor.backlog()
 }
 
 // closeIfEmpty is called with mu held.

@@ -22,6 +22,8 @@ type Request struct {
 	Body any
 
 	tally *outcomes.Tally // counts the call; nil unless its target is an application
+	// hasAmpleTime is true if a counted call has begun with so much time that it is skipped only after a long wait.
+	hasAmpleTime bool
 }
 
 // IgnoreDeadLetterLogging keeps protoactor quiet: the caller learns of it anyway.
@@ -134,6 +136,9 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 	} else {
 		count = countCall(proc, req)
 		m.request.tally = count.tally
+		if deadline, has := ctx.Deadline(); has && count.tally != nil {
+			m.request.hasAmpleTime = outcomes.IsAmple(time.Until(deadline))
+		}
 	}
 	sendTo(p.system, proc, to, &m.envelope)
 	out, err := s.wait(ctx, m, count)

@@ -65,7 +65,7 @@ func (r *Request) Delegate(to, inPlaceOf *actor.PID) *Request {
 		return r
 	}
 	d := &delegated{caller: r.From.caller, to: to, inPlaceOf: inPlaceOf}
-	d.request = Request{From: From{d, r.From.seq}, Body: r.Body, tally: r.tally}
+	d.request = Request{From: From{d, r.From.seq}, Body: r.Body, tally: r.tally, hasAmpleTime: r.hasAmpleTime}
 	return &d.request
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 )
 
 // A waiter is the caller for which a relay waits.
@@ -56,7 +58,8 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 // call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
-	sendTo(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: &Request{From: r.from(), Body: body, tally: r.counted().tally}, Sender: r.me})
+	request := &Request{From: r.from(), Body: body, tally: r.counted().tally, hasAmpleTime: outcomes.IsAmple(within)}
+	sendTo(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: request, Sender: r.me})
 	r.arm(within)
 }
 

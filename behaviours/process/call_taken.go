@@ -24,7 +24,10 @@ func forwardedBy(who *actor.PID) error {
 	return &ExitError{Who: who, Reason: ErrForwarded, Taken: true}
 }
 
-var errSkipped = fmt.Errorf("%w: the call has waited too long in a backlog, and was skipped", ErrOverload)
+var errSkipped = fmt.Errorf("%w: the call has too little time for the backlog, and was skipped", ErrOverload)
+
+// doomedPause delays the answer to a call that is skipped without a wait. Callers that retry at once would take the processor that the backlog needs.
+const doomedPause = time.Second
 
 // Refuse tells the caller that who has not looked at the request. Programs have no use for it.
 func (r *Request) Refuse(who *actor.PID) { r.refuse(who, ErrNoProc) }
@@ -35,7 +38,7 @@ func (r *Request) refuse(who *actor.PID, reason error) {
 	}
 }
 
-// Take is called before a handler gets the request. It returns false if the request is to be skipped, and has then told the caller.
+// Take is called before a handler gets the request. It returns false if the request is to be skipped, and then tells the caller.
 // Programs have no use for it.
 func (r *Request) Take() bool {
 	d, isDelegated := r.From.caller.(*delegated)
@@ -70,15 +73,20 @@ func (r *Request) take() bool {
 	if back, is := origin.(*Return); is {
 		back.seen.Store(true)
 	}
-	if wasSeen || r.tally == nil || !r.tally.Skips(waitOf(origin, r.From.seq)) {
+	if wasSeen || r.tally == nil {
 		return true
 	}
-	Respond(r.From, nil, errSkipped)
+	wait := r.tally.Foresee(waitOf(origin, r.From.seq), r.Body, r.hasAmpleTime)
+	switch {
+	case !r.tally.Skips(wait):
+		return true
+	case wait == outcomes.Doomed:
+		time.AfterFunc(doomedPause, func() { Respond(r.From, nil, errSkipped) })
+	default:
+		Respond(r.From, nil, errSkipped)
+	}
 	return false
 }
-
-// IsCounted reports whether the request is a call of an application. Programs have no use for it.
-func (r *Request) IsCounted() bool { return r.tally != nil }
 
 // WasTaken reports whether a handler has passed the request on. Programs have no use for it.
 func (r *Request) WasTaken() bool {

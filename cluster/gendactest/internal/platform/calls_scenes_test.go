@@ -3,7 +3,6 @@ package platform_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -272,34 +271,68 @@ func behindChildren(n int, receive actor.ReceiveFunc) *actor.Props {
 	})
 }
 
-func TestAJamOfFuturesOrForwardedCallsClears(t *testing.T) {
+func TestABacklogOfForwardedCallsDrains(t *testing.T) {
 	long.Test(t)
-	for _, row := range []struct {
-		children int
-		isFuture bool
-	}{{0, true}, {1, true}, {1, false}} {
-		t.Run(fmt.Sprintf("%+v", row), func(t *testing.T) {
-			var stall, sent, arrived atomic.Int64
-			props := behindChildren(row.children, func(ctx actor.Context) {
-				switch ctx.Message().(type) {
-				case *emptypb.Empty:
-					time.Sleep(50*time.Millisecond + time.Duration(stall.Swap(0)))
-					ctx.Respond(ctx.Message())
-				case *wrapperspb.Int64Value:
-					arrived.Add(1)
+	var stall, sent, arrived atomic.Int64
+	props := behindChildren(1, func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *emptypb.Empty:
+			time.Sleep(50*time.Millisecond + time.Duration(stall.Swap(0)))
+			ctx.Respond(ctx.Message())
+		case *wrapperspb.Int64Value:
+			arrived.Add(1)
+		}
+	})
+	playCell(t, withTill(program.Pair("till", props)), idle, steady, func(c *cell) {
+		skipped := stallAndRecover(c, &stall, func(from platform.Process) error {
+			target, _ := from.Active("till")
+			from.System.Root.Send(target.Router(), wrapperspb.Int64(sent.Add(1)))
+			return callHandlerOf(from, "till", 2*time.Second)
+		})
+		c.want(skipped > 0 && arrived.Load() == sent.Load(), "%d calls are skipped, and %d of %d sends have arrived", skipped, arrived.Load(), sent.Load())
+	})
+}
+
+// The batch takes 50 s, and the polls make the mailbox grow meanwhile.
+func TestADashboardThatPollsFailsNoPatientCaller(t *testing.T) {
+	long.Test(t)
+	for children := range 2 {
+		props := behindChildren(children, func(ctx actor.Context) {
+			switch ctx.Message().(type) {
+			case *emptypb.Empty:
+				ctx.Respond(ctx.Message())
+			case *wrapperspb.Int64Value:
+				time.Sleep(time.Second)
+			}
+		})
+		playCell(t, withTill(program.Pair("till", props)), idle, steady, func(c *cell) {
+			var failed atomic.Int64
+			var callers sync.WaitGroup
+			members := c.Running()
+			ask := func(n int, within time.Duration) error {
+				from := members[n%len(members)]
+				if target, _ := from.Active("till"); n/len(members)%2 == 0 {
+					return from.System.Root.RequestFuture(target.Router(), &emptypb.Empty{}, within).Wait()
 				}
-			})
-			playCell(t, withTill(program.Pair("till", props)), idle, steady, func(c *cell) {
-				skipped := stallAndRecover(c, &stall, func(from platform.Process) error {
-					target, _ := from.Active("till")
-					from.System.Root.Send(target.Router(), wrapperspb.Int64(sent.Add(1)))
-					if row.isFuture {
-						return from.System.Root.RequestFuture(target.Router(), &emptypb.Empty{}, 2*time.Second).Wait()
-					}
-					return callHandlerOf(from, "till", 2*time.Second)
-				})
-				c.want(skipped > 0 && arrived.Load() == sent.Load(), "%d calls are skipped, and %d of %d sends have arrived", skipped, arrived.Load(), sent.Load())
-			})
+				return callHandlerOf(from, "till", within)
+			}
+			batch, _ := members[0].Active("till")
+			for range 50 {
+				members[0].System.Root.Send(batch.Router(), wrapperspb.Int64(1))
+			}
+			for n := range 160 {
+				time.Sleep(time.Second / 4)
+				callers.Go(func() { _ = ask(n, 2*time.Second) })
+				if n >= 130 {
+					callers.Go(func() {
+						if ask(n, time.Minute) != nil {
+							failed.Add(1)
+						}
+					})
+				}
+			}
+			callers.Wait()
+			c.want(failed.Load() == 0, "with %d children, %d of 30 patient callers have failed", children, failed.Load())
 		})
 	}
 }
