@@ -49,24 +49,38 @@ func (g *mailGuard) abandon(how string) error {
 	g.tree.halt()
 	g.tree.reach(abandoned)
 	busy := g.tree.busy()
-	who, stack := g.blockerOf(busy)
-	why := who + " " + how
-	if where := stacks.Where(stack); where != "" {
-		why += ", in " + where
+	who, blocked := g.blockerOf(busy)
+	hang := hangs.Hang{Instance: g.role().Instance(), Since: time.Now(), Why: who + " " + how, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()}
+	if g.tree.lane.Gate.IsDumpBrief() {
+		hang = g.locate(hang, blocked)
+	} else {
+		time.AfterFunc(longDumpAfter, func() { abandonedTrees.CompareAndSwap(g, hang, g.locate(hang, blocked)) })
 	}
-	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", why), slog.String("stack", stack))
-	abandonedTrees.Store(g, hangs.Hang{Instance: g.role().Instance(), Since: time.Now(), Why: why, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()})
+	abandonedTrees.Store(g, hang)
 	go func() {
 		<-g.ended()
 		g.releaseName()
 		abandonedTrees.Delete(g)
 	}()
-	failure := fmt.Errorf("app: %s", why)
+	failure := fmt.Errorf("app: %s", hang.Why)
 	g.role().departure.EndCalls(&process.ExitError{Who: g.route.front(), Reason: failure, Taken: true})
 	for _, s := range busy { // their parents can end, and the names that they have registered are free
 		process.Abandon(parentContext{s.actor.ctx, s.actor.parent}, s.actor.pid)
 	}
 	return failure
+}
+
+// longDumpAfter lets the failover go before a dump of the stacks that would hold it up.
+const longDumpAfter = 3 * time.Second
+
+// locate logs a hang with its stack, and adds the place where it blocks.
+func (g *mailGuard) locate(hang hangs.Hang, blocked stall) hangs.Hang {
+	stack := blocked.stack()
+	if where := stacks.Where(stack); where != "" {
+		hang.Why += ", in " + where
+	}
+	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", hang.Why), slog.String("stack", stack))
+	return hang
 }
 
 // journals returns the fence of the tree's persistent actors.
@@ -93,15 +107,12 @@ type parentContext struct {
 
 func (c parentContext) Self() *actor.PID { return c.self }
 
-// stackOf returns the stack of the goroutine that runs an actor's present message, or "".
-func stackOf(a *treeActor) string {
-	receives, invokes := fmt.Sprintf(").receive(%p", a), fmt.Sprintf(").invokeSystem(%p", a)
-	for _, stack := range stacks.All() {
-		if strings.Contains(stack, receives) || strings.Contains(stack, invokes) {
-			return stack
-		}
+// stack returns the stack of the goroutine that runs the message, or "".
+func (s stall) stack() string {
+	if s.actor == nil {
+		return ""
 	}
-	return ""
+	return s.actor.guard.tree.lane.Gate.StackWith(*s.since, fmt.Sprintf(").receive(%p", s.actor), fmt.Sprintf(").invokeSystem(%p", s.actor))
 }
 
 // succeedAbandoned frees the names that abandoned trees of an instance still have, or returns why the instance cannot start.

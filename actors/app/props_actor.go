@@ -278,7 +278,7 @@ func (i *invoker) InvokeUserMessage(msg any) {
 	i.hostContext.InvokeUserMessage(msg)
 }
 
-// invokeSystem and receive keep their receiver in their frames, by which stackOf finds the actor's goroutine.
+// invokeSystem and receive keep their receiver in their frames, by which stall.stack finds the actor's goroutine.
 func (a *treeActor) invokeSystem(msg any) {
 	switch msg := msg.(type) {
 	case probe:

@@ -120,15 +120,19 @@ func (g *mailGuard) warnOfDropped(log *slog.Logger) {
 }
 
 // Blocker implements departure.Tree.
-func (g *mailGuard) Blocker() (who, stack string) { return g.blockerOf(g.tree.busy()) }
+func (g *mailGuard) Blocker() (who, stack string) {
+	who, blocked := g.blockerOf(g.tree.busy())
+	return who, blocked.stack()
+}
 
-func (g *mailGuard) blockerOf(busy []stall) (who, stack string) {
+// blockerOf returns the zero stall if no actor is in a message.
+func (g *mailGuard) blockerOf(busy []stall) (who string, _ stall) {
 	if len(busy) > 0 {
-		longest := slices.MinFunc(busy, func(a, b stall) int { return a.since.Compare(*b.since) }).actor
-		return "actor " + longest.pid.GetId(), stackOf(longest)
+		longest := slices.MinFunc(busy, func(a, b stall) int { return a.since.Compare(*b.since) })
+		return "actor " + longest.actor.pid.GetId(), longest
 	}
 	if left := g.tree.living(); len(left) > 0 {
-		return "actor " + left[len(left)-1].pid.GetId(), ""
+		return "actor " + left[len(left)-1].pid.GetId(), stall{}
 	}
-	return "a function of Go", ""
+	return "a function of Go", stall{}
 }

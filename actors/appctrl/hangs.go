@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/internal/stacks"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // hangGrace keeps a callback that is only just late from raising an alarm.
@@ -56,7 +57,7 @@ func (h *shell) noteHang(i *instance, found hangs.Hang) {
 	if i == nil || i.ended.Load() {
 		return
 	}
-	why, stack := "application "+h.cfg.Instance+" hangs", i.stack()
+	why, stack := "application "+h.cfg.Instance+" hangs", i.stack(h.system, hangGrace)
 	if where := stacks.Where(stack); where != "" {
 		why += ", in " + where
 	}
@@ -69,13 +70,7 @@ func (h *shell) noteHang(i *instance, found hangs.Hang) {
 	}
 }
 
-// stack returns the stack of the goroutine that runs the instance's present message, or "".
-func (i *instance) stack() string {
-	frame := fmt.Sprintf(").Receive(%p", i)
-	for _, stack := range stacks.All() {
-		if strings.Contains(stack, frame) {
-			return stack
-		}
-	}
-	return ""
+// stack returns the stack of the goroutine that has run the instance's present message for at least a time, or "".
+func (i *instance) stack(system *actor.ActorSystem, runsFor time.Duration) string {
+	return process.GateOf(system).StackWith(time.Now().Add(-runsFor), fmt.Sprintf(").Receive(%p", i))
 }

@@ -57,7 +57,7 @@ func (w *stopwatch) ring() {
 	if tree := departure.Of(w.role).Tree(); tree != nil {
 		who, stack = tree.Blocker()
 	} else {
-		stack = w.instance.stack()
+		stack = w.instance.stack(w.role.System(), departure.SlowAfter)
 	}
 	why := who + " is slow " + w.doing
 	if where := stacks.Where(stack); where != "" {

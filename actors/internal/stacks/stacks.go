@@ -4,21 +4,8 @@ package stacks
 import (
 	"path"
 	"regexp"
-	"runtime"
 	"strings"
 )
-
-const mostBytes = 64 << 20
-
-// All returns the stack of each goroutine. It stops the world for a moment.
-func All() []string {
-	for size := 1 << 20; ; size *= 4 {
-		text := make([]byte, size)
-		if n := runtime.Stack(text, true); n < size || size >= mostBytes {
-			return strings.Split(string(text[:n]), "\n\n")
-		}
-	}
-}
 
 // plumbing matches the functions in which the user's code waits.
 var plumbing = regexp.MustCompile(`^(runtime|internal|sync|time|syscall|os|net|io|bufio|context|crypto|database|github\.com/asynkron)[./]` +

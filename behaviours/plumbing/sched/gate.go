@@ -26,6 +26,7 @@ type Gate struct {
 	census atomic.Pointer[census]
 	// yield replaces runtime.Gosched in tests.
 	yield func()
+	dumps dumps
 
 	mu sync.Mutex
 	// probeBegan is the zero time while no probe is under way.
