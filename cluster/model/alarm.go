@@ -73,6 +73,7 @@ const (
 	AlarmActorHung        = "actor-hung"
 	AlarmActorSlow        = "actor-slow"
 	AlarmActorDown        = "actor-down"
+	AlarmMailboxFull      = "mailbox-full"
 	AlarmCPUStarved       = "cpu-starved"
 	AlarmRestartLoop      = "restart-loop"
 	AlarmThinVoter        = "thin-voter"
@@ -197,6 +198,7 @@ var alarmKinds = []AlarmKind{
 		Name: AlarmActorDown, Severity: Critical, NeedsOperator: true,
 		Remedy: "repair the actor's provider, or restart that member",
 	},
+	{Name: AlarmMailboxFull, Severity: Warning, Remedy: "slow the senders down, or make the handler faster; if it is only a burst, give the members more memory"},
 	{Name: AlarmCPUStarved, Severity: Warning},
 	{Name: AlarmRestartLoop, Severity: Warning},
 	{Name: AlarmThinVoter, Severity: Warning, Remedy: "start three servers; until they vote, keep this member and its data directory"},

@@ -16,7 +16,7 @@ func (n *Node) startTelemetry() error {
 		Group: n.core.Group(), Dict: n.core.OwnDict(), Records: n.core.Records(), Roles: n.core.Roles(), Specification: n.core.Specification,
 		Links: n.remoting.Stats, Discovery: n.core.Found, Certificates: n.keyrings(), Clock: n.clockOf, Published: n.balancers.err,
 		Severity: assembly.Severity, Alarms: n.core.CountAlarms, MemberAlarms: n.memberAlarms,
-		SchedulerDelay: process.GateOf(n.system).Delay, SkippedCalls: process.Outcomes(n.system).Skipped,
+		SchedulerDelay: process.GateOf(n.system).Delay, SkippedCalls: process.Outcomes(n.system).Skipped, Waiting: process.QuotaOf(n.system),
 		Entities:        func() []entityhost.GroupStats { return entityhost.Stats(n.system) },
 		ObserveEntities: func(o entityhost.Observer) func() { return entityhost.Observe(n.system, o) },
 	})

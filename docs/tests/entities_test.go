@@ -16,7 +16,6 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
-	"runtime"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"

@@ -6,6 +6,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/control/store"
@@ -31,6 +32,7 @@ func (n *Member) alarmFacts(s *store.Specification, records *store.View, view ge
 	f.Loops = append(f.Loops, fitness.HangAlarms(appctrl.Hangs(n.cfg.System))...)
 	f.Loops = append(f.Loops, fitness.SlowAlarms(appctrl.Slow(n.cfg.System))...)
 	f.Loops = append(f.Loops, fitness.DownAlarms(hangs.DownActors(n.cfg.System))...)
+	f.Loops = append(f.Loops, fitness.OverflowAlarms(process.QuotaOf(n.cfg.System).Overflows())...)
 	f.Cuts = cutAlarms(n, s, view)
 	f.Groups, f.Quorums = n.Groups.Parts(), n.Groups.Alarms()
 	return f

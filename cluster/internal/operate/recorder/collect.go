@@ -95,6 +95,11 @@ func (r *Recorder) collectOwn(report reporter) {
 	if r.from.SkippedCalls != nil {
 		report("calls_skipped_total", float64(r.from.SkippedCalls()))
 	}
+	if budget := r.from.Waiting; budget != nil {
+		report("waiting_bytes", float64(budget.Bytes()))
+		report("waiting_limit_bytes", float64(budget.Limit()))
+		report("messages_refused_total", float64(budget.Refused()))
+	}
 	for of, count := range counts.requests {
 		report("admin_requests_total", float64(count), "procedure", of.procedure, "code", strconv.Itoa(of.status))
 	}

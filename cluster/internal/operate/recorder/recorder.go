@@ -17,6 +17,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/lease"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/links/keyring"
@@ -59,6 +60,8 @@ type Sources struct {
 	// SchedulerDelay returns how long a goroutine waits for a processor, and SkippedCalls counts the calls that an overload has cost. Both may be nil.
 	SchedulerDelay func() time.Duration
 	SkippedCalls   func() int64
+	// Waiting is the budget of the messages that wait for applications. It may be nil.
+	Waiting *quota.Budget
 	// Clock asks another member how far its wall clock is ahead. The answer may be wrong by within.
 	Clock func(ctx context.Context, member string) (ahead, within time.Duration, ok bool)
 }
