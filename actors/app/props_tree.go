@@ -115,6 +115,9 @@ type busiest struct {
 	foundAt time.Time
 }
 
+// blockedAfter is the time in one message from which an actor's mailbox is no backlog: it may be empty soon after that message.
+const blockedAfter = 10 * time.Second
+
 // longestMailbox returns the length of the longest mailbox behind the fronts. It searches the tree once a second at most.
 func (t *tree) longestMailbox() int {
 	found := t.busiest.Load()
@@ -128,7 +131,7 @@ func (t *tree) longestMailbox() int {
 		}
 		t.busiest.Store(found)
 	}
-	if found.actor == nil {
+	if found.actor == nil || time.Since(t.born)-time.Duration(found.actor.turnBegan.Load()) >= blockedAfter {
 		return 0
 	}
 	return found.actor.backlog()

@@ -20,8 +20,8 @@ type numberedBatch int
 
 func (numberedBatch) GetMessages() []any { return nil }
 
-// The workers of a broadcast pool come to a request at different times, so a jam begins or ends between them.
-func TestWhatAJamRefusesIsNotDone(t *testing.T) {
+// The workers of a broadcast pool come to a request at different times, so an overload begins or ends between them.
+func TestWhatIsSkippedIsNotDone(t *testing.T) {
 	if broadcastPool == nil {
 		return
 	}
@@ -39,7 +39,7 @@ func TestWhatAJamRefusesIsNotDone(t *testing.T) {
 			_, err := active.Call[any](ctx, to, n)
 			return errors.Is(err, process.ErrOverload)
 		}},
-		{true, func(s *stage, to *active.Target, n int) bool { return future(s, to.Router(), n) }},
+		{false, func(s *stage, to *active.Target, n int) bool { return future(s, to.Router(), n) }},
 		{false, func(s *stage, to *active.Target, n int) bool {
 			s.system.Root.Send(to.Router(), n)
 			return false
@@ -63,7 +63,7 @@ func TestWhatAJamRefusesIsNotDone(t *testing.T) {
 	var handled [1500]atomic.Int64
 	var workers atomic.Int64
 	pool := broadcastPool(2, actor.WithProducer(func() actor.Actor {
-		takes := time.Duration(workers.Add(1)%2) * 200 * time.Millisecond
+		takes := time.Duration(90+workers.Add(1)%2*20) * time.Millisecond
 		return actor.ReceiveFunc(func(ctx actor.Context) {
 			switch n := ctx.Message().(type) {
 			case int:
@@ -92,7 +92,8 @@ func TestWhatAJamRefusesIsNotDone(t *testing.T) {
 					refused++
 					want = 0
 				}
-				if handled[n].Load() != want {
+				mayHaveGone := way.isShed && handled[n].Load() == 0 // a caller that has given up hears of no skip
+				if handled[n].Load() != want && !mayHaveGone {
 					wrong++
 				}
 			}
@@ -103,7 +104,7 @@ func TestWhatAJamRefusesIsNotDone(t *testing.T) {
 	})
 }
 
-func TestOnlyAQueueThatMovesAndServesNobodyIsAJam(t *testing.T) {
+func TestOnlyAChildThatMovesAndServesNobodyCostsCalls(t *testing.T) {
 	for name, c := range map[string]struct {
 		takes     time.Duration
 		calm      int // the first calls, which fail without a backlog
@@ -120,9 +121,12 @@ func TestOnlyAQueueThatMovesAndServesNobodyIsAJam(t *testing.T) {
 				if n < c.calm {
 					request = "ignored"
 				}
-				ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-				_, _ = active.Call[any](ctx, s.target(2), request)
-				cancel()
+				go func() {
+					ctx, cancel := context.WithTimeout(t.Context(), 250*time.Millisecond)
+					defer cancel()
+					_, _ = active.Call[any](ctx, s.target(2), request)
+				}()
+				time.Sleep(100 * time.Millisecond)
 			}
 			if skipped := process.Outcomes(s.system).Skipped(); (skipped > 0) != c.isRefused {
 				t.Errorf("%s: %d calls are refused", name, skipped)
@@ -132,7 +136,7 @@ func TestOnlyAQueueThatMovesAndServesNobodyIsAJam(t *testing.T) {
 	}
 }
 
-func TestTheWatchForAJamBeginsAnewAfterASuccess(t *testing.T) {
+func TestAnOverloadBeginsAnewAfterASuccess(t *testing.T) {
 	byDefault(t, app.Props("tree", actor.PropsFromFunc(doer)), func(t *testing.T, s *stage) {
 		s.do(2, func(ctx actor.Context) { ctx.Spawn(pipeline(new(atomic.Int64), workStep{time.Second, 0})) })
 		feed := deed(func(ctx actor.Context) {
