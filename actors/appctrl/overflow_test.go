@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/router"
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/process"
 )
+
+// roundRobinPool is nil under the race detector, as broadcastPool is.
+var roundRobinPool func(int, ...actor.PropsOption) *actor.Props
 
 // One instance has room for 79 messages of largeMessage under smallQuota.
 const smallQuota = 1 << 20
@@ -41,11 +43,13 @@ func TestWhatWaitsForAnInstanceIsBounded(t *testing.T) {
 		handled.Add(1)
 	}
 	fronts := frontsOf(handle)
-	fronts["pool"] = app.Props("", router.NewRoundRobinPool(2, actor.WithFunc(func(ctx actor.Context) {
-		if _, is := ctx.Message().(string); is {
-			handle(nil)
-		}
-	})))
+	if roundRobinPool != nil {
+		fronts["pool"] = app.Props("", roundRobinPool(2, actor.WithFunc(func(ctx actor.Context) {
+			if _, is := ctx.Message().(string); is {
+				handle(nil)
+			}
+		})))
+	}
 	for kind, newApp := range fronts {
 		for _, way := range []string{"router", "PID"} {
 			byDefault(t, newApp, func(t *testing.T, s *stage) {
@@ -137,9 +141,14 @@ func TestAFullBacklogOutlastsAFailover(t *testing.T) {
 				s.system.Root.Send(to, largeMessage(int(sent)))
 				synctest.Wait()
 			}
+			budget.SetLimit(smallQuota / 2) // so that the router needs its reserve
 			s.tell(quiesce)
 			time.Sleep(10 * time.Second)
 			s.system.Root.Send(to, "one too many for the router")
+			if dead.Load() != 2 {
+				t.Errorf("%s: the full router has made %d dead letters", kind, dead.Load()-1)
+			}
+			budget.SetLimit(smallQuota)
 			source.present.Store(3)
 			s.tell(s.active(3))
 			time.Sleep(10 * time.Second)

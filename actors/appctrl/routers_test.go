@@ -206,7 +206,7 @@ func TestAPoolWithAWorkerThatHangsIsSucceeded(t *testing.T) {
 	}
 }
 
-func init() { broadcastPool = router.NewBroadcastPool }
+func init() { broadcastPool, roundRobinPool = router.NewBroadcastPool, router.NewRoundRobinPool }
 
 func TestAParentRestartsWhileAWorkerOfItsPoolIsBusy(t *testing.T) {
 	on(t, &play{}, func(t *testing.T, s *stage) {
