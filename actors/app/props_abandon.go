@@ -11,9 +11,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
 	"github.com/gendac/gendac/actors/internal/stacks"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -146,14 +146,14 @@ func (a *treeActor) evict() {
 func (a *treeActor) hideName() {
 	if a.evicted.Load() && !a.ended.Load() {
 		hidden := actor.NewPID(a.pid.GetAddress(), a.pid.GetId()+"~abandoned")
-		hostfields.Pin(hidden, a)
-		*hostfields.Self(a.ctx) = hidden
+		hostapi.Pin(hidden, a)
+		*hostapi.Self(a.ctx) = hidden
 	}
 }
 
 // showName undoes hideName for the user's code, and for those who watch the actor.
 func (a *treeActor) showName() {
 	if a.evicted.Load() {
-		*hostfields.Self(a.ctx) = a.pid
+		*hostapi.Self(a.ctx) = a.pid
 	}
 }

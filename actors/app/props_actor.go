@@ -1,8 +1,6 @@
 package app
 
 import (
-	"reflect"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -10,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
 
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -20,17 +19,16 @@ import (
 //   - behind the actor's own PID, so that the stops and continuations of one tree never reach a later one.
 type treeActor struct {
 	guard       *mailGuard
-	ctx         hostContext
+	ctx         actor.Context
+	cell        *hostapi.Cell
 	pid, parent *actor.PID
 	spawner     *treeActor // the actor that has spawned it or its pool; nil at the top
 	number      uint8      // tells the actor from its siblings, if it has no name
 	proc        actor.Process
-	mailbox     actor.Mailbox // set before connected
-	isTop       bool          // the top actor, or a worker if that is a pool
-	callee      *callee       // nil unless the Props are those of TakesCalls
-	bornLate    bool          // the tree was stopping at its spawn
-	isJob       bool          // a plain actor has spawned it after the start of the tree, so its Started may be a job
-	isPlain     bool          // the actor has protoactor's default mailbox and dispatcher
+	isTop       bool    // the top actor, or a worker if that is a pool
+	callee      *callee // nil unless the Props are those of TakesCalls
+	bornLate    bool    // the tree was stopping at its spawn
+	isJob       bool    // a plain actor has spawned it after the start of the tree, so its Started may be a job
 
 	connected  atomic.Bool               // the actor's spawn has returned, or it has started: before that, its mailbox may take no message
 	probedAt   atomic.Pointer[time.Time] // the time since which a probe waits behind the present message; nil if none does
@@ -50,14 +48,9 @@ type treeActor struct {
 
 	childNumbers childNumbers // guarded by the tree
 
-	hasHandedOver bool // the actor has called HandOver in the stop of its tree; only its turn uses this
-	promoted      bool // the incarnation has got Promoted; only the actor's turn uses this
-}
-
-// A hostContext is protoactor's own context of an actor.
-type hostContext interface {
-	actor.Context
-	actor.MessageInvoker
+	hasHandedOver bool             // the actor has called HandOver in the stop of its tree; only its turn uses this
+	call          *process.Request // the request whose body the actor handles; only its turn uses this
+	promoted      bool             // the incarnation has got Promoted; only the actor's turn uses this
 }
 
 // extensionID is an index into a context's extensions that ctxext never hands out. Each ID that we took from ctxext would push the user's
@@ -134,12 +127,7 @@ func (a *treeActor) SendSystemMessage(pid *actor.PID, msg any) {
 func (a *treeActor) Stop(pid *actor.PID) { a.recipient(&actor.Stop{}).Stop(pid) }
 
 // backlog returns how many messages wait for the actor.
-func (a *treeActor) backlog() int {
-	if a.mailbox == nil { // a spawn function of the user's has replaced it
-		return 0
-	}
-	return a.mailbox.UserMessageCount()
-}
+func (a *treeActor) backlog() int { return a.cell.UserMessageCount() }
 
 // A probe runs in an actor's turn. It is a system message, so it waits only for the present message, and the actor does not see it.
 type probe func()
@@ -188,116 +176,4 @@ func (a *treeActor) isWork(msg any) bool {
 	}
 	_, isSupervisor := process.HostOf(a.ctx.Actor()).(restarter)
 	return !isSupervisor
-}
-
-// A probedMailbox is any mailbox of an actor of a tree.
-type probedMailbox struct {
-	actor.Mailbox
-	tree    *tree
-	invoker invoker                   // set during the spawn, so senders must not read it
-	actor   atomic.Pointer[treeActor] // the invoker's actor, for senders
-}
-
-var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
-
-// RegisterHandlers implements actor.Mailbox.
-func (m *probedMailbox) RegisterHandlers(to actor.MessageInvoker, d actor.Dispatcher) {
-	if c, is := to.(hostContext); is {
-		a := treeActorOf(c)
-		primed, isPrimed := m.Mailbox.(process.PrimedMailbox)
-		a.mailbox, a.isPlain = m.Mailbox, isPrimed && primed.IsDefault() && reflect.TypeOf(d) == defaultDispatcher
-		m.invoker = invoker{c, a}
-		m.actor.Store(a)
-		to = &m.invoker
-	}
-	m.Mailbox.RegisterHandlers(to, d)
-}
-
-// PostUserMessage implements actor.Mailbox.
-func (m *probedMailbox) PostUserMessage(msg any) {
-	if b := m.tree.backlog.Load(); b != nil && m.actor.Load() != nil {
-		b.post(m.actor.Load(), msg, false, m.Mailbox.PostUserMessage)
-		return
-	}
-	m.Mailbox.PostUserMessage(msg)
-}
-
-// PostSystemMessage implements actor.Mailbox.
-func (m *probedMailbox) PostSystemMessage(msg any) {
-	if b := m.tree.backlog.Load(); b != nil && m.actor.Load() != nil && mayBeStep(msg) {
-		b.post(m.actor.Load(), msg, true, m.Mailbox.PostSystemMessage)
-		return
-	}
-	m.Mailbox.PostSystemMessage(msg)
-}
-
-// mayBeStep reports whether a system message can be a step of a job, as the start or the end of an actor and a continuation can.
-func mayBeStep(msg any) bool {
-	switch msg.(type) {
-	case probe, actor.MailboxMessage, *actor.Watch, *actor.Unwatch:
-		return false
-	}
-	return true
-}
-
-// An invoker takes an actor's messages from its mailbox. It is a context too, because the mailbox of package process asks for one.
-type invoker struct {
-	hostContext
-	actor *treeActor
-}
-
-// InvokeSystemMessage implements actor.MessageInvoker.
-func (i *invoker) InvokeSystemMessage(msg any) {
-	if b := i.actor.guard.tree.backlog.Load(); b != nil && mayBeStep(msg) {
-		b.beginTurn(i.actor, msg, true)
-		defer b.endTurn(i.actor)
-	}
-	i.actor.invokeSystem(msg)
-}
-
-// InvokeUserMessage implements actor.MessageInvoker.
-func (i *invoker) InvokeUserMessage(msg any) {
-	a, g := i.actor, i.actor.guard
-	if a.ended.Load() {
-		a.dispose(msg)
-		return
-	}
-	if b := g.tree.backlog.Load(); b != nil {
-		b.beginTurn(a, msg, false)
-		defer b.endTurn(a)
-	}
-	if p, isPosted := msg.(*posted); isPosted {
-		if p.stamp.Ticket == 0 { // claim releases the others
-			g.role().departure.Meter.Begin()
-		}
-		g.posted = p
-		i.hostContext.InvokeUserMessage(&p.envelope)
-		g.posted = nil
-		return
-	}
-	i.hostContext.InvokeUserMessage(msg)
-}
-
-// invokeSystem and receive keep their receiver in their frames, by which stall.stack finds the actor's goroutine.
-func (a *treeActor) invokeSystem(msg any) {
-	switch msg := msg.(type) {
-	case probe:
-		msg()
-		return
-	case *actor.Restart:
-		if a.stoppingAt.Load() != nil { // a late answer to a panic would revive the actor
-			return
-		}
-	case *actor.Started, *actor.Stop, *actor.Watch, *actor.Unwatch, *actor.Terminated, *actor.Failure:
-	default: // a continuation of ReenterAfter
-		a.giveWay(msg)
-		defer a.guard.tree.stir()
-		if !a.guard.tree.has(abandoned) {
-			a.guard.tree.lane.Run(func() { a.ctx.InvokeSystemMessage(msg) })
-		}
-		runtime.KeepAlive(a)
-		return
-	}
-	a.ctx.InvokeSystemMessage(msg)
-	runtime.KeepAlive(a)
 }

@@ -45,11 +45,11 @@ func (f *feed) isTrusted() bool {
 	return !f.hasStray && f.messages > verifyEvery && f.messages%verifyEvery != 0
 }
 
-// post calls enqueue, which puts a message into an actor's mailbox, and notes whether that is accepted work. It runs in the sender's goroutine.
-func (b *backlog) post(to *treeActor, msg any, isSystem bool, enqueue func(any)) {
+// post puts a message into an actor's mailbox, and notes whether that is accepted work. It runs in the sender's goroutine.
+func (b *backlog) post(to *treeActor, msg any, isSystem bool) {
 	q, isAccepted := b.classify(to, msg, isSystem)
 	if !isAccepted {
-		enqueue(msg)
+		to.cell.Enqueue(msg, isSystem)
 		return
 	}
 	defer func() {
@@ -61,7 +61,7 @@ func (b *backlog) post(to *treeActor, msg any, isSystem bool, enqueue func(any))
 		}
 		b.owe(q)
 	}()
-	enqueue(msg)
+	to.cell.Enqueue(msg, isSystem)
 }
 
 func (b *backlog) classify(to *treeActor, msg any, isSystem bool) (_ *queue, isAccepted bool) {

@@ -9,7 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/ctxext"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -24,7 +24,7 @@ import (
 //
 // TakesCalls panics if the Props make no actor, as those of a group router.
 func TakesCalls(props *actor.Props) *actor.Props {
-	if !hostfields.HasProducer(props) {
+	if !hostapi.HasProducer(props) {
 		panic("app: TakesCalls of Props without a producer, such as a group router's: mark a pool, or an actor that forwards to the group")
 	}
 	return props.Clone(actor.WithOnInit(func(c actor.Context) {

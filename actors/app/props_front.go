@@ -92,11 +92,8 @@ func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEn
 	system.DeadLetter.SendUserMessage(who, envelope)
 }
 
-// Reclaim implements process.Reclaimer.
-func (i *invoker) Reclaim(msg any) bool { return i.actor.reclaim(msg) }
-
-// reclaim takes a message from the mailbox of an actor that has ended, and reports whether it has gone back through the door.
-func (a *treeActor) reclaim(msg any) bool {
+// Reclaim takes a message from the mailbox of an actor that has ended, and reports whether it has gone back through the door.
+func (a *treeActor) Reclaim(msg any) bool {
 	envelope, isEnvelope := msg.(*actor.MessageEnvelope)
 	var stamp departure.Stamp
 	if p, isPosted := msg.(*posted); isPosted {
@@ -121,7 +118,7 @@ func (a *treeActor) hasEndedWithFront() bool {
 // dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. The message goes back through the door, or is
 // refused. Where the user has ended an ordinary child, it is dropped as in Proto.Actor.
 func (a *treeActor) dispose(msg any) {
-	if a.reclaim(msg) || !a.hasEndedWithFront() {
+	if a.Reclaim(msg) || !a.hasEndedWithFront() {
 		return
 	}
 	if p, isPosted := msg.(*posted); isPosted {

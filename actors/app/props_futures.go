@@ -6,7 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -27,7 +27,7 @@ func (g *mailGuard) awaitAnswerTo(future *actor.PID) *actor.PID {
 	if !process.IsLocal(f.system, future) {
 		f.since = time.Now()
 		future = &actor.PID{Address: future.GetAddress(), Id: future.GetId(), RequestId: future.GetRequestId()}
-		hostfields.Pin(future, f)
+		hostapi.Pin(future, f)
 	}
 	g.role().departure.Await(f)
 	return future

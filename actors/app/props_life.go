@@ -7,8 +7,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -27,18 +28,16 @@ type spawning struct {
 // inherit is the option that makes actors, and all that they spawn, part of the tree.
 func (s *spawning) inherit(props *actor.Props) {
 	s.under = s.guard.entry.Load()
-	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), process.WithPrimedMailbox(), process.WithTiedRouter())
-	hostfields.PrependMiddleware(props, treeMiddleware)
-	hostfields.WrapMailbox(props, func(m actor.Mailbox) actor.Mailbox { return &probedMailbox{Mailbox: m, tree: s.guard.tree} })
+	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), hostapi.WithCell, routers.WithTie(), journal.GuardEach(s.guard.journals))
 }
 
 func (s *spawning) add(c actor.Context) {
 	g := s.guard
-	a := &treeActor{guard: g, ctx: c.(hostContext), pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.has(stopping)}
+	a := &treeActor{guard: g, ctx: c, pid: c.Self(), parent: c.Parent(), spawner: s.spawner, isTop: s.isTop, bornLate: g.tree.has(stopping)}
 	a.isRestless.Store(!g.role().stopAwaitsWork.Load())
 	a.isJob = s.isJob
 	a.proc, _ = g.tree.system.ProcessRegistry.Get(a.pid)
-	if unmade, is := c.Actor().(process.Unmade); is {
+	if unmade, is := c.Actor().(hostapi.Unmade); is {
 		s.panicked = unmade.ProducerPanic()
 	}
 	if _, takesCalls := c.Get(extensionID).(callMark); takesCalls && !s.isTop {
@@ -48,8 +47,10 @@ func (s *spawning) add(c actor.Context) {
 		a.callee = s.callee
 		g.route.join(s.callee)
 	}
+	a.cell = hostapi.CellOf(c, a.proc)
+	a.cell.Attach(a)
 	c.Set(a)
-	hostfields.Pin(a.pid, a)
+	hostapi.Pin(a.pid, a)
 	g.tree.add(a)
 	s.made = append(s.made, a)
 }
@@ -65,12 +66,12 @@ type spawnForm struct {
 }
 
 func (g *mailGuard) takeForm(source *actor.Props) *spawnForm {
-	if form := g.idleForm.Swap(nil); form != nil && hostfields.AreSame(&form.source, source) {
+	if form := g.idleForm.Swap(nil); form != nil && hostapi.AreSame(&form.source, source) {
 		form.spawning.under = g.entry.Load()
 		return form
 	}
 	s := &spawning{guard: g}
-	return &spawnForm{source: *source, props: source.Clone(s.inherit, process.WithDeferredProducerPanic()), spawning: s}
+	return &spawnForm{source: *source, props: source.Clone(s.inherit, hostapi.DeferProducerPanic), spawning: s}
 }
 
 func (g *mailGuard) keepForm(form *spawnForm) {
@@ -161,7 +162,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 			t.guard.addRouter(pid)
 		}
 		t.guard.top.Store(pid)
-		if s.isSingle(pid) && s.made[0].isPlain {
+		if s.isSingle(pid) && s.made[0].cell.IsDefault() {
 			t.guard.plainTop.Store(s.made[0])
 		}
 		if t.guard.failure() != nil {

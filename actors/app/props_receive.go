@@ -8,29 +8,28 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// treeMiddleware comes before the user's own, so that those see a message as the actor gets it.
-func treeMiddleware(next actor.ReceiverFunc) actor.ReceiverFunc {
-	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-		c.Get(extensionID).(*treeActor).receive(next, c, envelope)
-	}
-}
-
-func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	now := a.giveWay(envelope.Message)
+// receive decides what becomes of a message, before the user's middleware sees it. A message of the life cycle counts only if Proto.Actor has
+// made it. One from the mailbox has been forwarded by another actor.
+func (a *treeActor) receive(msg any, isNested bool) {
+	body := actor.UnwrapEnvelopeMessage(msg)
+	now := a.giveWay(body)
 	a.guard.tree.lane.Run(func() {
-		switch envelope.Message.(type) {
+		switch body.(type) {
 		case actor.SystemMessage, actor.AutoReceiveMessage:
-			a.receiveLifeCycle(next, c, envelope)
+			if isNested {
+				a.receiveLifeCycle(msg, body)
+			} else {
+				a.receiveLifeCycle(msg, nil)
+			}
 		case actor.AutoRespond, actor.MessageBatch:
-			a.receiveAutomatic(next, c, envelope, now)
+			a.receiveAutomatic(msg, body, now)
 		case promotion:
-			a.promote(next, c)
+			a.promote()
 		default:
-			a.receiveWork(next, c, envelope, now)
+			a.receiveWork(msg, body, now)
 		}
 	})
 	if a.isRestless.Load() && a.backlog() <= 0 {
@@ -40,12 +39,13 @@ func (a *treeActor) receive(next actor.ReceiverFunc, c actor.ReceiverContext, en
 	runtime.KeepAlive(a)
 }
 
-func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+// receiveLifeCycle delivers a message that needs no role. Event is the step of the actor's life that it tells of, or nil.
+func (a *treeActor) receiveLifeCycle(msg, event any) {
 	g := a.guard
 	a.progress()
 	a.showName()
 	defer a.hideName()
-	switch msg := envelope.Message.(type) {
+	switch event := event.(type) {
 	case *actor.Started:
 		if !a.connected.Swap(true) && g.tree.has(halted) { // a restarted router makes workers long after its spawn has returned
 			a.proc.Stop(a.pid)
@@ -56,8 +56,8 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.promoted = false
 		a.isStarting.Store(true)
 		defer a.isStarting.Store(false)
-		a.deliver(next, journal.Attach(c, g.journals), envelope, nil)
-		a.promote(next, c)
+		a.deliver(msg, nil)
+		a.promote()
 		return
 	case *actor.Restarting:
 		if a.isSoleTop() {
@@ -73,55 +73,56 @@ func (a *treeActor) receiveLifeCycle(next actor.ReceiverFunc, c actor.ReceiverCo
 		a.ended.Store(true)
 		defer g.tree.remove(a)
 		defer func() { // a behaviour may end at this message
-			if behaviour, is := c.Actor().(process.Terminator); is && behaviour.HasTerminatePanicked() {
+			if behaviour, is := a.ctx.Actor().(process.Terminator); is && behaviour.HasTerminatePanicked() {
 				a.notePanicInStop()
 			}
 		}()
-		if a.backlog() > 0 {
-			a.proc.SendSystemMessage(a.pid, &actor.ResumeMailbox{}) // after a panic, so that dispose gets what is left
-		}
 		if a.pid.GetId() == g.name.id {
 			g.releaseName()
 		}
 	case *actor.Terminated:
-		if strings.HasSuffix(msg.GetWho().GetId(), unbornSuffix) {
+		if strings.HasSuffix(event.GetWho().GetId(), unbornSuffix) {
 			return
 		}
 	}
-	a.deliver(next, c, envelope, nil)
+	a.deliver(msg, nil)
 }
 
 // receiveAutomatic takes a message that protoactor answers or unpacks by itself. A Touch and the end of PubSub's batch carry no work, and
 // are answered without the role too. Any other is work.
-func (a *treeActor) receiveAutomatic(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, now time.Time) {
-	_, isTouch := envelope.Message.(*actor.Touch)
-	_, isBatch := envelope.Message.(actor.MessageBatch)
-	_, isAnswered := envelope.Message.(actor.AutoRespond)
-	if isTouch && a.isFront() && !a.guard.claim(envelope, a.postedStamp(envelope)) {
+func (a *treeActor) receiveAutomatic(msg, body any, now time.Time) {
+	_, isTouch := body.(*actor.Touch)
+	_, isBatch := body.(actor.MessageBatch)
+	_, isAnswered := body.(actor.AutoRespond)
+	envelope, hasEnvelope := msg.(*actor.MessageEnvelope)
+	mayHaveStamp := hasEnvelope && a.isFront()
+	if isTouch && mayHaveStamp && !a.guard.claim(envelope, a.postedStamp(envelope)) {
 		return
 	}
 	endsDelivery := isBatch && isAnswered
-	if isTouch || endsDelivery || process.IsInternal(envelope.Message) {
-		a.receiveLifeCycle(next, c, envelope)
+	if isTouch || endsDelivery || process.IsInternal(body) {
+		a.receiveLifeCycle(msg, nil)
 		return
 	}
-	a.receiveWork(next, c, envelope, now)
+	a.receiveWork(msg, body, now)
 }
 
-// receiveWork gives a plain actor that takes calls their bodies.
-func (a *treeActor) receiveWork(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, now time.Time) {
-	call, isCall := envelope.Message.(*process.Request)
+// receiveWork gives a plain actor that takes calls their bodies. A message without an envelope has not come through the door.
+func (a *treeActor) receiveWork(msg, body any, now time.Time) {
+	envelope, hasEnvelope := msg.(*actor.MessageEnvelope)
+	call, isCall := body.(*process.Request)
 	switch b := a.guard.tree.backlog.Load(); {
-	case a.isFront() && a.keepsOut(envelope):
-	case b != nil && !process.IsInternal(envelope.Message) && b.skips(a, envelope):
-		refuse(a.guard.tree.system, a.pid, envelope)
-	case !a.mayWork(envelope.Message, now):
-		a.guard.refuseLate(a.pid, envelope)
-	case isCall && !takesCallsItself(c.Actor()) && !call.Take():
-	case isCall && a.isFront() && !process.KnowsCalls(c.Actor()):
-		a.deliver(next, c, &actor.MessageEnvelope{Header: envelope.Header, Message: call.Body, Sender: envelope.Sender}, call)
+	case hasEnvelope && a.isFront() && a.keepsOut(envelope):
+	case b != nil && !process.IsInternal(body) && b.skips(a, msg):
+		refuse(a.guard.tree.system, a.pid, actor.WrapEnvelope(msg))
+	case !a.mayWork(body, now):
+		a.guard.refuseLate(a.pid, actor.WrapEnvelope(msg))
+	case isCall && !takesCallsItself(a.ctx.Actor()) && !call.Take():
+	case isCall && a.isFront() && !process.KnowsCalls(a.ctx.Actor()):
+		whole := actor.WrapEnvelope(msg)
+		a.deliver(&actor.MessageEnvelope{Header: whole.Header, Message: call.Body, Sender: whole.Sender}, call)
 	default:
-		a.deliver(next, c, envelope, nil)
+		a.deliver(msg, nil)
 	}
 }
 
@@ -149,33 +150,42 @@ func (a *treeActor) mayWork(msg any, now time.Time) bool {
 }
 
 // deliver has the actor handle a message. Call is the request whose body that is, or nil.
-func (a *treeActor) deliver(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope, call *process.Request) {
-	failsTree := a.isSoleTop() && !process.KnowsCalls(c.Actor()) // others see to their panics themselves
-	isStopping := a.stoppingAt.Load() != nil                     // protoactor never finishes a stop during which the actor has panicked
-	if failsTree || isStopping || call != nil {
+func (a *treeActor) deliver(msg any, call *process.Request) {
+	a.call = call
+	if call != nil || a.failsTree() {
 		defer func() {
-			v := recover()
-			if v == nil {
-				return
-			}
-			failure := &process.PanicError{Value: v, Stack: process.TakeStack()}
-			if call != nil {
-				process.Respond(call.From, nil, &process.ExitError{Who: a.pid, Reason: failure, Taken: true})
-			}
-			if _, isStop := envelope.Message.(*actor.Stopping); isStop {
-				a.notePanicInStop()
-			}
-			switch {
-			case failsTree:
-				a.guard.fail(a.pid.GetId(), failure)
-			case isStopping:
-				a.guard.logPanic(a.pid.GetId(), failure)
-			default:
+			if v := recover(); v != nil && !a.takePanic(v) {
 				panic(v) // the actor's supervisor decides what follows
 			}
+			a.call = nil
 		}()
 	}
-	next(c, envelope)
+	a.cell.Deliver(msg)
+}
+
+// failsTree reports whether a panic of the actor ends its tree at once. Other actors see to their panics themselves.
+func (a *treeActor) failsTree() bool { return a.isSoleTop() && !process.KnowsCalls(a.ctx.Actor()) }
+
+// takePanic ends the call under way, and reports whether the panic has failed the tree.
+func (a *treeActor) takePanic(v any) bool {
+	failure := &process.PanicError{Value: v, Stack: process.TakeStack()}
+	if a.call != nil {
+		process.Respond(a.call.From, nil, &process.ExitError{Who: a.pid, Reason: failure, Taken: true})
+	}
+	if a.failsTree() {
+		a.guard.fail(a.pid.GetId(), failure)
+	}
+	return a.failsTree()
+}
+
+// PanicInStop implements hostapi.StopWatcher.
+func (a *treeActor) PanicInStop(msg, v any) {
+	if _, isStop := msg.(*actor.Stopping); isStop {
+		a.notePanicInStop()
+	}
+	if !a.takePanic(v) {
+		a.guard.logPanic(a.pid.GetId(), &process.PanicError{Value: v, Stack: process.TakeStack()})
+	}
 }
 
 // defersStop reports whether an actor needs its messages in order to end, as a supervisor does.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // A treeRouter is a router of protoactor within a tree. It stands behind the PID that its spawn has returned, with the rules of a treeActor:
@@ -24,7 +24,7 @@ func (g *mailGuard) addRouter(pid *actor.PID) (isTied bool) {
 	}
 	r := &treeRouter{guard: g, pid: pid}
 	r.proc = r.holder()
-	hostfields.Pin(pid, r)
+	hostapi.Pin(pid, r)
 	t.mu.Lock()
 	if len(t.routers) == cap(t.routers) {
 		living := slices.DeleteFunc(t.routers, func(r *treeRouter) bool { return r.holder() != r.proc })

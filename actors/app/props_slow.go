@@ -6,9 +6,10 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/actors/app/internal/hostfields"
 	"github.com/gendac/gendac/actors/plumbing/hangs"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -20,7 +21,7 @@ func init() {
 
 // slowActors is hangs.SlowActors.
 func slowActors(system *actor.ActorSystem) (slow []hangs.Hang) {
-	for _, router := range process.SlowRouters(system) {
+	for _, router := range routers.AllSlow(system) {
 		why := "router " + router.PID.GetId() + " is slow to stop"
 		if process.EndingOf(router.Reason) == process.Abnormal && !errors.Is(router.Reason, process.ErrUnknown) {
 			why += " after a worker's failure"
@@ -60,7 +61,7 @@ func treeBehind(pid *actor.PID) (instance string, isStopping bool) {
 
 // guardBehind returns the guard of the tree that has pinned a PID, or nil.
 func guardBehind(pid *actor.PID) *mailGuard {
-	switch pinned := hostfields.Pinned(pid).(type) {
+	switch pinned := hostapi.Pinned(pid).(type) {
 	case *treeActor:
 		return pinned.guard
 	case *treeRouter:

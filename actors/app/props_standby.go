@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -16,14 +14,14 @@ type Promoted struct{ Start }
 // A promotion becomes Promoted, unless the actor has had that.
 type promotion struct{}
 
-func (a *treeActor) promote(next actor.ReceiverFunc, c actor.ReceiverContext) {
+func (a *treeActor) promote() {
 	g := a.guard
 	isDue := g.declared.Warm && !a.promoted
 	if now := g.entry.Load(); isDue && now.role.Active() && g.failure() == nil {
 		a.promoted = true
 		a.isStarting.Store(true)
 		defer a.isStarting.Store(false)
-		a.deliver(next, c, &actor.MessageEnvelope{Message: &Promoted{now.start}}, nil)
+		a.deliver(&Promoted{now.start}, nil)
 	}
 }
 

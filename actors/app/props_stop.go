@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -121,7 +122,7 @@ func (g *mailGuard) beginStop(ordered context.Context, giveUpOrder func(), forWo
 	go func() { // a full mailbox may block the poison
 		g.awaitWork(ordered, forWork)
 		if ordered.Err() == nil {
-			_, _ = process.AwaitEnd(ordered, g.tree.system, top, process.PromptPoisonPill())
+			_, _ = process.AwaitEnd(ordered, g.tree.system, top, routers.PromptPoisonPill())
 		}
 		giveUpOrder()
 	}()

@@ -66,6 +66,7 @@ func frontsOf(handle func(any)) map[string]func() app.App {
 		"top":     app.Props("", plain),
 		"bounded": app.Props("", plain.Clone(actor.WithMailbox(actor.Bounded(256)))),
 		"server":  app.Props("", genserver.Props(func() genserver.Server { return infoServer{handle: handle} })),
+		"limited": app.Props("", genserver.Props(func() genserver.Server { return infoServer{handle: handle} }, genserver.WithQueue(1000))),
 		"callee":  app.Props("", plainParent(app.TakesCalls(plain))),
 		"app.App": func() app.App { return receiver },
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/turn"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	leaving "github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -22,7 +23,7 @@ func (u *unit) entityProps(props *actor.Props) *actor.Props {
 	return props.Clone(
 		journal.Guard(&leaving.Of(u.role).Journals), // before the middleware, so that it costs other actors nothing
 		actor.WithGuardian(guardian{}), actor.WithOnInit(u.adopt), actor.WithReceiverMiddleware(middleware), actor.WithContextDecorator(u.decorate),
-		process.WithPrimedMailbox(),
+		hostapi.WithCell,
 	)
 }
 
@@ -48,6 +49,7 @@ func (u *unit) adopt(c actor.Context) {
 	_, answerer := e.actor.(process.Answerer)
 	e.plain = !process.KnowsCalls(e.actor)
 	e.wantsCast = !e.plain && !answerer
+	hostapi.CellOf(c, e.proc).Attach((*extension)(e))
 	c.Set((*extension)(e))
 }
 
@@ -109,10 +111,6 @@ func (e *Entity) receive(next actor.ReceiverFunc, c actor.ReceiverContext, envel
 		e.ending(next, c, envelope)
 		e.end()
 		return
-	case *actor.Terminated:
-		if e.stopping {
-			defer e.notePanic(c.ActorSystem())
-		}
 	}
 	if !e.slot.running.Load() { // a mailbox that spawn has refused
 		return
@@ -210,15 +208,16 @@ func (e *Entity) deliverOther(next actor.ReceiverFunc, c actor.ReceiverContext, 
 
 // ending delivers Stopping or Stopped.
 func (e *Entity) ending(next actor.ReceiverFunc, c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-	defer e.notePanic(c.ActorSystem())
 	e.current, e.mayWrite = nil, true
 	next(c, envelope)
 }
 
-// notePanic is deferred around each message of a stop. After a panic in one of them protoactor would never end the actor.
-func (e *Entity) notePanic(system *actor.ActorSystem) {
-	if v := recover(); v != nil {
-		guardian{}.note(system, e.pid, v)
+// PanicInStop implements hostapi.StopWatcher.
+func (x *extension) PanicInStop(msg, panicked any) {
+	e := (*Entity)(x)
+	guardian{}.note(e.slot.unit.system, e.pid, panicked)
+	if _, isLast := msg.(*actor.Stopped); isLast {
+		e.end()
 	}
 }
 

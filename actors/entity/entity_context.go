@@ -82,6 +82,9 @@ func (c *actorContext[Future]) Sender() *actor.PID {
 
 // Forward implements actor.Context.
 func (c *actorContext[Future]) Forward(to *actor.PID) {
+	if _, isSystem := c.Message().(actor.SystemMessage); isSystem { // Proto.Actor refuses such a message only if it has no envelope
+		return
+	}
 	c.mayAnswer()
 	c.Context.Forward(to)
 }

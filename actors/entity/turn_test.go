@@ -461,3 +461,23 @@ func TestEntitiesAreObserved(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEntityThatForwardsEverythingDoesNotForwardItsStart(t *testing.T) {
+	props := actor.PropsFromFunc(func(c actor.Context) {
+		if _, is := c.Message().(*actor.Started); is {
+			starts := 0
+			c.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+				switch c.Message().(type) {
+				case *actor.Started:
+					starts++
+				case *wrapperspb.StringValue:
+					c.Respond(text(fmt.Sprint(starts, " start")))
+				}
+			}))
+		}
+		if len(c.Children()) > 0 {
+			c.Forward(c.Children()[0])
+		}
+	})
+	runProps(t, props, entity.Config{}, func(_ *testing.T, s *site) { s.says("acme", "1", "count", "1 start") })
+}

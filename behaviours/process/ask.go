@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
 // Ask is Call for actors: it sends req and does not wait. The request keeps its order among the caller's other messages
@@ -22,7 +24,7 @@ func Ask[R any](ctx actor.Context, to *actor.PID, req any, timeout time.Duration
 	case timeout <= 0:
 		a.expired()
 	case to != nil && !p.local(to):
-		p.askFar(a, to, req, timeout)
+		p.askRemote(a, to, req, timeout)
 	default:
 		p.ask(a, to, req, timeout)
 	}
@@ -75,12 +77,9 @@ func (a *asker) answered(out outcome) bool {
 func (a *asker) expired() { a.answered(outcome{err: a.late()}) }
 
 func (a *asker) closed(r *relay) {
-	if r.port == nil {
-		return
+	if r.port != nil {
+		r.port.Forget(r.ref.Seq)
 	}
-	r.port.mu.Lock()
-	delete(r.port.calls, r.ref.Seq)
-	r.port.mu.Unlock()
 }
 
 func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
@@ -94,22 +93,22 @@ func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
 	r.call(req, timeout)
 }
 
-func (p *plane) askFar(a *asker, to *actor.PID, req any, timeout time.Duration) {
-	t := p.port.Load()
+func (p *plane) askRemote(a *asker, to *actor.PID, req any, timeout time.Duration) {
+	t := p.connection.Load()
 	if t == nil {
 		a.answered(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
 		return
 	}
-	buf := newBuffer()
-	defer buf.release()
-	body, err := buf.encode(req)
+	buf := protocol.NewBuffer()
+	defer buf.Release()
+	body, err := buf.Encode(req)
 	if err != nil {
 		a.answered(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
 		return
 	}
-	r := &relay{plane: p, port: t, ref: p.newRef(), waiter: a, to: to}
+	r := &relay{plane: p, port: t.port, ref: p.newRef(), waiter: a, to: to}
 	r.open.Store(true)
 	a.keep(r)
-	t.call(r.from(), farCall{r, to}, body, timeout)
+	t.port.Call(r, r.ref.Seq, to, body, timeout)
 	r.arm(timeout)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 )
 
 // DefaultTimeout is how long a Call waits if its context has no deadline.
@@ -112,7 +113,7 @@ func replyOf[R any](to *actor.PID, req any, out outcome) (R, error) {
 
 func call(ctx context.Context, p *plane, to *actor.PID, req any) (any, error) {
 	if to != nil && !p.local(to) {
-		return p.callFar(ctx, to, req)
+		return p.callRemote(ctx, to, req)
 	}
 	proc, ok := p.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
@@ -140,7 +141,7 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 			m.request.hasAmpleTime = outcomes.IsAmple(time.Until(deadline))
 		}
 	}
-	sendTo(p.system, proc, to, &m.envelope)
+	routers.Send(p.system, proc, to, &m.envelope)
 	out, err := s.wait(ctx, m, count)
 	p.slots.put(s)
 	if err != nil {
@@ -169,8 +170,8 @@ func callError(to *actor.PID, req any, err error) error {
 
 // goneError is the error of a call whose target has ended, as protoactor reports it.
 func (p *plane) goneError(who *actor.PID, proc actor.Process, gone *actor.Terminated) error {
-	if router := poolOf(proc); router != nil {
-		return &ExitError{Who: who, Reason: router.reason(), Taken: true}
+	if router := routers.PoolOf(proc); router != nil {
+		return &ExitError{Who: who, Reason: router.Reason(), Taken: true}
 	}
 	if reason, ours := p.endingOf(proc); ours {
 		return &ExitError{Who: who, Reason: reason}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
 // A Handler is a process that takes calls without a mailbox. It is offered the calls of CallEncoded, and all calls of protobuf messages
@@ -42,7 +44,7 @@ func CallEncoded(ctx context.Context, system *actor.ActorSystem, to *actor.PID, 
 	var out outcome
 	var err error
 	if to != nil && !p.local(to) {
-		out, err = p.exchangeFar(ctx, s, to, payload{body: call.Request}, patienceOf(ctx, call))
+		out, err = p.exchangeRemote(ctx, s, to, protocol.Payload{Body: call.Request}, patienceOf(ctx, call))
 	} else {
 		out, err = p.exchangeEncoded(ctx, s, to, call)
 	}
@@ -52,7 +54,7 @@ func CallEncoded(ctx context.Context, system *actor.ActorSystem, to *actor.PID, 
 	case out.err != nil:
 		return Encoded{}, out.err
 	case out.encoded:
-		return Encoded{Type: s.reply.body.Type, Data: append(call.Buffer[:0], s.reply.body.Data...)}, nil
+		return Encoded{Type: s.reply.Body.Type, Data: append(call.Buffer[:0], s.reply.Body.Data...)}, nil
 	}
 	msg, isProto := out.value.(proto.Message)
 	if !isProto && out.value != nil {
@@ -80,7 +82,7 @@ func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, cal
 			return <-s.done, nil
 		}
 	}
-	req, err := payload{body: call.Request}.decode()
+	req, err := protocol.Payload{Body: call.Request}.Decode()
 	if err != nil {
 		return outcome{err: fmt.Errorf("process: call to %s: %w", to, err)}, nil
 	}
@@ -95,19 +97,19 @@ func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, cal
 
 // RespondEncoded is Respond with a reply that is encoded already. It does not keep reply.Data.
 func RespondEncoded(from From, reply Encoded) bool {
-	return from.caller != nil && deliverPayload(from.caller, from.seq, payload{body: reply})
+	return from.caller != nil && deliverPayload(from.caller, from.seq, protocol.Payload{Body: reply})
 }
 
 // A payloadCaller is a caller that can take a reply before that is decoded.
 type payloadCaller interface {
-	deliverPayload(seq uint64, reply payload) bool
+	deliverPayload(seq uint64, reply protocol.Payload) bool
 }
 
-func deliverPayload(c caller, seq uint64, reply payload) bool {
+func deliverPayload(c caller, seq uint64, reply protocol.Payload) bool {
 	if direct, is := c.(payloadCaller); is {
 		return direct.deliverPayload(seq, reply)
 	}
-	return c.deliver(seq, reply.outcome())
+	return c.deliver(seq, outcomeOf(reply))
 }
 
 // abandonEvery is how often EncodedCall.Abandon is asked.

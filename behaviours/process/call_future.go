@@ -54,7 +54,7 @@ func headerOf(ctx actor.Context) map[string]string {
 // errorHeader carries an error to another member, on a DeadLetterResponse. Protoactor's remote sees only the latter.
 const errorHeader = "gendac-error"
 
-func farError(err error) *actor.MessageEnvelope {
+func errorMessage(err error) *actor.MessageEnvelope {
 	envelope := &actor.MessageEnvelope{Message: &actor.DeadLetterResponse{}}
 	if encoded, failed := proto.Marshal(failureOf(err)); failed == nil {
 		envelope.SetHeader(errorHeader, base64.StdEncoding.EncodeToString(encoded))
@@ -62,8 +62,8 @@ func farError(err error) *actor.MessageEnvelope {
 	return envelope
 }
 
-// orFarError returns the error that a message of farError carries, and any other message as it is.
-func orFarError(msg any, header map[string]string) any {
+// orRemoteError returns the error that a message of errorMessage carries, and any other message as it is.
+func orRemoteError(msg any, header map[string]string) any {
 	if _, is := msg.(*actor.DeadLetterResponse); !is || header[errorHeader] == "" {
 		return msg
 	}
@@ -88,7 +88,7 @@ func (f *future) deliver(_ uint64, out outcome) bool {
 	case errors.Is(out.err, ErrNoProc):
 		answer = &actor.DeadLetterResponse{}
 	case out.err != nil && !f.plane.local(f.pid):
-		answer = farError(out.err)
+		answer = errorMessage(out.err)
 	case out.err != nil:
 		answer = out.err
 	}

@@ -9,7 +9,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 )
 
 // An Answerer is a plain protoactor actor that answers calls, perhaps later. A plain actor that is none has to answer before it returns
@@ -53,7 +54,7 @@ func (f *followUp) GetAutoResponse(ctx actor.Context) any {
 
 // follow sends a follow-up, if the target is a single actor. The caller's process gets it back, and ignores it.
 func follow(to *actor.PID, proc actor.Process, caller *actor.PID, call From) {
-	if _, is := proc.(*actor.ActorProcess); is && poolOf(proc) == nil {
+	if _, is := proc.(*actor.ActorProcess); is && routers.PoolOf(proc) == nil {
 		proc.SendUserMessage(to, &actor.MessageEnvelope{Message: &followUp{call}, Sender: caller})
 	}
 }

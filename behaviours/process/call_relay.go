@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 )
 
 // A waiter is the caller for which a relay waits.
@@ -59,7 +60,7 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
 	request := &Request{From: r.from(), Body: body, tally: r.counted().tally, hasAmpleTime: outcomes.IsAmple(within)}
-	sendTo(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: request, Sender: r.me})
+	routers.Send(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: request, Sender: r.me})
 	r.arm(within)
 }
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
 const (
@@ -31,8 +33,8 @@ type slot struct {
 	watched atomic.Pointer[message] // the call that last watched its target
 	lateness
 
-	wantsPayload atomic.Bool // the call that waits decodes its reply itself
-	reply        payload     // of such a call; its bytes are used again
+	wantsPayload atomic.Bool      // the call that waits decodes its reply itself
+	reply        protocol.Payload // of such a call; its bytes are used again
 }
 
 var (
@@ -80,14 +82,14 @@ func (s *slot) deliver(seq uint64, out outcome) bool {
 	return true
 }
 
-func (s *slot) deliverPayload(seq uint64, reply payload) bool {
+func (s *slot) deliverPayload(seq uint64, reply protocol.Payload) bool {
 	if !s.wantsPayload.Load() {
-		return s.deliver(seq, reply.outcome())
+		return s.deliver(seq, outcomeOf(reply))
 	}
 	if seq == 0 || !s.use.CompareAndSwap(seq, 0) {
 		return false
 	}
-	reply.body.Data = append(s.reply.body.Data[:0], reply.body.Data...)
+	reply.Body.Data = append(s.reply.Body.Data[:0], reply.Body.Data...)
 	s.reply = reply
 	s.done <- outcome{encoded: true}
 	return true
@@ -252,8 +254,8 @@ func (all *slots) drop() {
 }
 
 func (all *slots) put(s *slot) {
-	if cap(s.reply.body.Data) > maxIdleReply {
-		s.reply = payload{}
+	if cap(s.reply.Body.Data) > maxIdleReply {
+		s.reply = protocol.Payload{}
 	}
 	all.mu.Lock()
 	if len(all.idle) < maxIdleSlots {

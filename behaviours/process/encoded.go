@@ -2,112 +2,34 @@ package process
 
 import (
 	"fmt"
-	"maps"
-	"sync"
-	"sync/atomic"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
-// Encoded is a protobuf message as bytes. The zero value stands for nil.
-type Encoded struct {
-	Type string // the full name of the message
-	Data []byte
-}
+// Encoded is a protobuf message as bytes: Type is its full name, and Data its encoding. The zero value stands for nil.
+type Encoded = protocol.Encoded
 
 // Encode appends a message, which may be nil, to buf. Data is all of the result.
-func Encode(buf []byte, msg proto.Message) (Encoded, error) {
-	if msg == nil {
-		return Encoded{Data: buf}, nil
-	}
-	data, err := proto.MarshalOptions{}.MarshalAppend(buf, msg)
-	if err != nil {
-		return Encoded{}, err
-	}
-	return Encoded{Type: string(proto.MessageName(msg)), Data: data}, nil
-}
-
-// Decode returns a new message that shares no memory with Data, or nil if Type is empty.
-func (e Encoded) Decode() (proto.Message, error) {
-	if e.Type == "" {
-		return nil, nil
-	}
-	kind, err := messageTypes.find(e.Type)
-	if err != nil {
-		return nil, fmt.Errorf("message of type %.200q: %w", e.Type, err)
-	}
-	msg := kind.New().Interface()
-	if err := proto.Unmarshal(e.Data, msg); err != nil {
-		return nil, fmt.Errorf("message of type %q: %w", e.Type, err)
-	}
-	return msg, nil
-}
+func Encode(buf []byte, msg proto.Message) (Encoded, error) { return protocol.Encode(buf, msg) }
 
 // TypeName returns name as a string. It allocates nothing if name is that of a protobuf message of this program.
-func TypeName(name []byte) string {
-	if len(name) == 0 {
-		return ""
-	}
-	if known, ok := messageTypes.snapshot()[string(name)]; ok {
-		return known.name
-	}
-	text := string(name)
-	_, _ = messageTypes.find(text) // caches a known name; an unknown one is an error only when it is decoded
-	return text
-}
+func TypeName(name []byte) string { return protocol.TypeName(name) }
 
-// A typeCache finds protobuf types without the lock of protobuf's registry. Only registered types enter it, which bounds its size.
-type typeCache struct {
-	mu    sync.Mutex // held by writers
-	types atomic.Pointer[map[string]namedType]
-}
+// A Carried message is a behaviour's envelope that can cross members: its method Carried returns its name and its body. With CarryAs
+// the behaviour registers how the other member makes an envelope of them.
+type Carried = protocol.Carried
 
-type namedType struct {
-	name string
-	kind protoreflect.MessageType
-}
+// CarryAs registers how to rebuild the envelope of this name around a body from another member; see Carried. Call it in an init
+// function. It panics if the name is empty or taken.
+func CarryAs(as string, wrap func(body any) any) { protocol.CarryAs(as, wrap) }
 
-var messageTypes typeCache
-
-func (c *typeCache) snapshot() map[string]namedType {
-	if types := c.types.Load(); types != nil {
-		return *types
-	}
-	return nil
-}
-
-func (c *typeCache) find(name string) (protoreflect.MessageType, error) {
-	if known, ok := c.snapshot()[name]; ok {
-		return known.kind, nil
-	}
-	kind, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
+// outcomeOf decodes a reply.
+func outcomeOf(reply protocol.Payload) outcome {
+	value, err := reply.Decode()
 	if err != nil {
-		return nil, err
+		return outcome{err: fmt.Errorf("%w: %w", ErrBadReply, err)}
 	}
-	name = string(kind.Descriptor().FullName()) // the caller's string may be part of a larger one
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	types := map[string]namedType{name: {name, kind}}
-	maps.Copy(types, c.snapshot())
-	c.types.Store(&types)
-	return kind, nil
-}
-
-// maxPooled is the capacity of the largest buffer that is kept for another message.
-const maxPooled = 64 << 10
-
-// A buffer holds one message while that is encoded and sent.
-type buffer struct{ bytes []byte }
-
-var buffers = sync.Pool{New: func() any { return &buffer{make([]byte, 0, 256)} }}
-
-func newBuffer() *buffer { return buffers.Get().(*buffer) }
-
-func (b *buffer) release() {
-	if cap(b.bytes) <= maxPooled {
-		b.bytes = b.bytes[:0]
-		buffers.Put(b)
-	}
+	return outcome{value: value}
 }

@@ -2,6 +2,7 @@ package process
 
 import (
 	"errors"
+	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,29 +77,22 @@ func TestNothingIsLeftOfLinksMonitorsAndInspectionsAcrossMembers(t *testing.T) {
 		synctest.Wait()
 		for name, port := range map[string]*Port{"here": here, "there": there} {
 			// A pair in four is left as it was, and in another one the link back may have come after the Unlink.
-			port.mu.Lock()
-			n := len(port.links)
-			port.mu.Unlock()
-			if n < 10 || n > 20 {
+			if n := reflect.ValueOf(port).Elem().FieldByName("links").Len(); n < 10 || n > 20 {
 				t.Errorf("%s: %d links live, want 10 to 20", name, n)
 			}
 		}
 		here.Down("b:1") // the rest
 		there.Down("a:1")
 		time.Sleep(time.Hour)
-		for name, port := range map[string]*Port{"here": here, "there": there} {
-			port.mu.Lock()
-			if n := len(port.links) + len(port.watching) + len(port.watched) + len(port.calls) + len(port.serving); n != 0 {
-				t.Errorf("%s: left in the port: %d links, %d and %d monitors, %d and %d calls", name, len(port.links),
-					len(port.watching), len(port.watched), len(port.calls), len(port.serving))
+		if here.Busy("b:1") || there.Busy("a:1") {
+			t.Error("a link, a monitor or a call is left in a port")
+		}
+		for _, p := range []*plane{planeOf(a), planeOf(b)} {
+			p.mu.Lock()
+			if n := len(p.links); n != 0 {
+				t.Errorf("%s: links of %d processes are left", p.system.Address(), n)
 			}
-			port.mu.Unlock()
-			port.plane.mu.Lock()
-			n := len(port.plane.links)
-			port.plane.mu.Unlock()
-			if n != 0 {
-				t.Errorf("%s: links of %d processes are left", name, n)
-			}
+			p.mu.Unlock()
 		}
 	})
 }

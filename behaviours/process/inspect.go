@@ -34,7 +34,7 @@ type Info struct {
 func Inspect(ctx context.Context, system *actor.ActorSystem, pid *actor.PID) (Info, error) {
 	p := planeOf(system)
 	if pid != nil && !p.local(pid) {
-		return p.inspectFar(ctx, pid)
+		return p.inspectRemote(ctx, pid)
 	}
 	proc, ok := system.ProcessRegistry.GetLocal(pid.GetId())
 	if !ok {

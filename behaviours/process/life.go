@@ -55,6 +55,7 @@ type life struct {
 type alive interface {
 	lifeOf() *life
 	stop(ctx actor.Context) bool
+	obeysStop() bool
 	ready() bool
 	end(reason error)
 	status() (name string, state any)

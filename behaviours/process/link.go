@@ -44,7 +44,7 @@ func Link(ctx actor.Context, target *actor.PID) {
 	}
 	me := named{pid: l.self, proc: l.proc}
 	if target != nil && !l.plane.local(target) {
-		l.plane.linkFar(me, target)
+		l.plane.linkRemote(me, target)
 		return
 	}
 	pt, isNew := l.plane.link(me, target)
@@ -61,21 +61,21 @@ func Link(ctx actor.Context, target *actor.PID) {
 // Props.
 func Unlink(ctx actor.Context, target *actor.PID) {
 	l := mustLife(ctx, "Unlink")
-	var far []*farLink
+	var remote []*remoteLink
 	l.plane.mu.Lock()
 	for k := range l.plane.links[l.proc] {
 		other := k.other(l.proc)
 		if samePID(other.pid, target) {
 			l.plane.dropLink(l.proc, k)
 			l.plane.dropLink(other.proc, k)
-			if f, isFar := other.proc.(*farLink); isFar {
-				far = append(far, f)
+			if f, isRemote := other.proc.(*remoteLink); isRemote {
+				remote = append(remote, f)
 			}
 		}
 	}
 	l.plane.mu.Unlock()
-	for _, f := range far {
-		f.unlink()
+	for _, f := range remote {
+		f.link().Unlink()
 	}
 }
 

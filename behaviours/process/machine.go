@@ -28,6 +28,8 @@ type Machine[S, E, F any] struct {
 	// A failure on the way ends the actor too. It goes to the strategy of a plain parent only if each stop may have been the
 	// machine's own: a local Stop or Poison of its PID, after its start has begun.
 	Stop func(ctx actor.Context) (E, bool)
+	// ObeysStop says that the machine never stops itself. No stop is then its own, and no parent's strategy may undo one.
+	ObeysStop bool
 	// Ready may be nil: the actor then counts as started as soon as *actor.Started is handled. Otherwise it counts as
 	// started when Ready first returns true after a message, or when it says Started. StartWait and supervisors wait for
 	// that.
@@ -271,7 +273,9 @@ func (i *interpreter[S, E, F]) stop(ctx actor.Context) (deferred bool) {
 	return deferred
 }
 
-// DefersStop reports whether the machine has a Stop function. Package app looks for this method.
+func (i *interpreter[S, E, F]) obeysStop() bool { return i.machine.ObeysStop }
+
+// DefersStop implements StopDeferrer.
 func (i *interpreter[S, E, F]) DefersStop() bool { return i.machine.Stop != nil }
 
 func (i *interpreter[S, E, F]) ready() bool {

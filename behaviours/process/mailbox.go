@@ -6,14 +6,14 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // WithMailbox chooses the queue of an actor made with Props. Do not use actor.WithMailbox: the actor would lose
 // Machine.Stop and Machine.Ready, and would not answer calls that are queued when it ends. By default an actor has this
 // package's unbounded queue, which supports neither protoactor's mailbox middleware nor its MessageBatch.
 func WithMailbox(producer actor.MailboxProducer) actor.PropsOption {
-	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: hostapi.Gate(producer())} })
+	return actor.WithMailbox(func() actor.Mailbox { return &mailbox{foreign: hostapi.NewCell(producer())} })
 }
 
 func withOwnMailbox() actor.PropsOption {
@@ -23,8 +23,7 @@ func withOwnMailbox() actor.PropsOption {
 // mailbox stands between the queue and protoactor's actor context, because protoactor silently drops messages that are
 // queued when an actor stops.
 type mailbox struct {
-	hostapi.Primed
-	foreign    hostapi.Drainable // a queue that is not ours, or nil
+	foreign    actor.Mailbox // a queue that is not ours, or nil
 	dispatcher actor.Dispatcher
 	lanes      // unless foreign
 	actor.MessageInvoker
@@ -42,9 +41,12 @@ type mailbox struct {
 }
 
 var (
-	_ actor.Mailbox        = (*mailbox)(nil)
+	_ hostapi.SelfStarting = (*mailbox)(nil)
 	_ actor.MessageInvoker = (*mailbox)(nil)
 )
+
+// FinishesStops implements hostapi.SelfStarting. With WithMailbox the actor may be a plain one, whose stop this mailbox does not follow.
+func (m *mailbox) FinishesStops() bool { return m.foreign == nil }
 
 // PostUserMessage queues a message. An exit signal does not wait behind messages.
 func (m *mailbox) PostUserMessage(msg any) {
@@ -83,7 +85,6 @@ func (m *mailbox) RegisterHandlers(invoker actor.MessageInvoker, d actor.Dispatc
 	m.MessageInvoker, m.dispatcher = invoker, d
 	m.ctx, _ = invoker.(actor.Context)
 	if m.foreign != nil {
-		m.MessageInvoker = hostapi.WithDrain(invoker, m.foreign)
 		m.foreign.RegisterHandlers(m, d)
 	}
 }
@@ -150,7 +151,7 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 		return
 	}
 	if l := a.lifeOf(); l.phase >= ended {
-		if owner, is := m.ctx.(Reclaimer); !is || !owner.Reclaim(msg) {
+		if cell, is := m.ctx.(*hostapi.Cell); !is || !cell.Reclaim(msg) {
 			refuse(l, msg)
 		}
 		if l.phase == buried {

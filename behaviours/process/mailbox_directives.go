@@ -5,7 +5,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // WithEscalation lets the supervisor strategy of a plain parent handle every abnormal end of an actor made with Props as it handles a panic:
@@ -48,8 +48,7 @@ func (m *mailbox) deferStop(a alive) bool {
 	if !a.stop(m.ctx) {
 		return false
 	}
-	_, neverStopsItself := HostOf(m.ctx.Actor()).(interface{ ObeysStop() })
-	m.mustEnd = neverStopsItself || m.hasFinalStop.Load()
+	m.mustEnd = a.obeysStop() || m.hasFinalStop.Load()
 	return true
 }
 

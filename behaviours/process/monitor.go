@@ -64,7 +64,7 @@ func SpawnMonitor(ctx actor.Context, props *actor.Props, name string) (*actor.PI
 		router := made.router(p.system, pid)
 		p.monitor(w, pid)
 		if router != nil {
-			router.attach(pid, ctx.Self())
+			router.Attach(pid, ctx.Self())
 		}
 	case isNew: // not before: the child's mailbox was not connected yet
 		pt.watch()
@@ -80,7 +80,7 @@ func Demonitor(ctx actor.Context, ref Ref) {
 	}
 	p := planeOf(ctx.ActorSystem())
 	if !p.take(ref) {
-		p.demonitorFar(ref)
+		p.demonitorRemote(ref)
 	}
 }
 
@@ -130,7 +130,7 @@ var _ actor.Process = (*point)(nil)
 
 func (p *plane) monitor(w watcher, target *actor.PID) {
 	if target != nil && !p.local(target) {
-		p.monitorFar(w, target)
+		p.monitorRemote(w, target)
 		return
 	}
 	pt, isNew := p.add(w, target)
@@ -183,7 +183,7 @@ func (p *plane) take(ref Ref) bool {
 func (p *plane) forget(refs map[Ref]struct{}) {
 	for ref := range refs {
 		if !p.take(ref) {
-			p.demonitorFar(ref)
+			p.demonitorRemote(ref)
 		}
 	}
 }

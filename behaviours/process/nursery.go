@@ -5,8 +5,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
+	"github.com/gendac/gendac/behaviours/plumbing/routers"
 )
 
 // A Nursery spawns children of one actor from one Props, for supervisors. A child costs no monitor and no message: its
@@ -23,19 +24,13 @@ type Nursery struct {
 func NewNursery(props *actor.Props) *Nursery {
 	n := &Nursery{}
 	n.props = props.Clone(journal.Guard(nil), actor.WithOnInit(n.receive), asChild)
-	if isPlain := !hostapi.HasMailboxFrom(props, withOwnMailbox); isPlain { // a behaviour finishes its stop itself
-		n.props.Configure(hostapi.FinishStops)
-	}
 	return n
 }
 
-// WithDeferredProducerPanic is for spawn middleware. In Props that have a spawn function, it turns a panic of the producer into one of the
-// actor at its start. Without it, the spawn of a router's pool whose producer panics never returns.
-func WithDeferredProducerPanic() actor.PropsOption { return hostapi.DeferProducerPanic }
-
 // WithPrimedMailbox lets a plain actor take messages while it is being spawned; they follow *actor.Started. Without it, their sender panics.
-// It comes after the option that chooses the mailbox. StartWait, SpawnMonitor and a Nursery add it themselves.
-func WithPrimedMailbox() actor.PropsOption { return hostapi.PrimeMailbox }
+// A panic then no longer halts its stop either. It comes after the option that chooses the mailbox.
+// StartWait, SpawnMonitor and a Nursery add it themselves.
+func WithPrimedMailbox() actor.PropsOption { return hostapi.WithCellIfPlain }
 
 func (n *Nursery) receive(child actor.Context) {
 	if !n.made.note(child) {
@@ -70,7 +65,7 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 		return Child{}, fmt.Errorf("process: spawn of %q: %w", name, err)
 	}
 	if router := n.made.router(ctx.ActorSystem(), pid); router != nil {
-		router.attach(pid, ctx.Self())
+		router.Attach(pid, ctx.Self())
 		return Child{PID: pid, pool: router}, nil
 	}
 	if n.made.self != nil {
@@ -81,9 +76,9 @@ func (n *Nursery) Spawn(ctx actor.Context, name string, begun func()) (c Child, 
 
 // A Child is an actor that a Nursery has spawned, for its parent.
 type Child struct {
-	PID  *actor.PID // the very pointer that its *actor.Terminated has; an earlier actor of that name has another
-	life *life      // nil for a plain actor
-	pool *pool      // nil unless the child is a router
+	PID  *actor.PID    // the very pointer that its *actor.Terminated has; an earlier actor of that name has another
+	life *life         // nil for a plain actor
+	pool *routers.Pool // nil unless the child is a router
 }
 
 // Plain returns true if the child was not made with Props: then its start and the reason of its end are not known.
@@ -94,7 +89,7 @@ func (c Child) Plain() bool { return c.life == nil }
 // has given up on a worker, that worker's panic and false.
 func (c Child) Ended() (reason error, started bool) {
 	if c.pool != nil {
-		return c.pool.reason(), false
+		return c.pool.Reason(), false
 	}
 	if c.Plain() {
 		return ErrUnknown, false
@@ -114,8 +109,8 @@ func Abandon(ctx actor.Context, child *actor.PID) {
 	registry := ctx.ActorSystem().ProcessRegistry
 	if proc, ok := registry.Get(child); ok {
 		planeOf(ctx.ActorSystem()).fire(proc, ErrKilled)
-		if router := poolOf(proc); router != nil {
-			router.abandon()
+		if router := routers.PoolOf(proc); router != nil {
+			router.Abandon()
 		}
 	}
 	// protoactor keeps a parent from ending as long as it counts the child among its own.

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/plumbing/reasons"
 )
 
 // Exit reasons: why an actor ended. Every other error is an abnormal end.
@@ -14,11 +16,11 @@ var (
 	// ErrNormal is the reason of an actor that finished its work.
 	ErrNormal = errors.New("process: normal exit")
 	// ErrShutdown is the reason of an actor that was told to stop. ShutdownError is ErrShutdown with a cause.
-	ErrShutdown = errors.New("process: shutdown")
+	ErrShutdown = reasons.ErrShutdown
 	// ErrKilled is the reason given for an actor that did not stop within its deadline and was abandoned.
 	ErrKilled = errors.New("process: killed")
 	// ErrUnknown is the reason of a plain protoactor actor, which cannot give one.
-	ErrUnknown = errors.New("process: ended without giving a reason")
+	ErrUnknown = reasons.ErrUnknown
 )
 
 // Errors of callers.
@@ -26,13 +28,13 @@ var (
 	// ErrNoProc says that there is no such actor. A call that fails with it was not handled and may be repeated.
 	ErrNoProc = errors.New("process: no such process")
 	// ErrNodeDown says that the connection to the target's member was lost; a call may or may not have been handled.
-	ErrNodeDown = errors.New("process: connection to the node lost")
+	ErrNodeDown = reasons.ErrNodeDown
 	// ErrTimeout says that no reply came in time; a call may have been handled or may yet be.
 	ErrTimeout = errors.New("process: no reply in time")
 	// ErrBadReply says that the reply is not of the type the caller asked for.
 	ErrBadReply = errors.New("process: reply of the wrong type")
 	// ErrUnsupported says that the target does not know the request, or that the operation cannot reach it.
-	ErrUnsupported = errors.New("process: unsupported")
+	ErrUnsupported = reasons.ErrUnsupported
 	// ErrOverload says that the target refused work because it has too much.
 	ErrOverload = errors.New("process: overloaded")
 )

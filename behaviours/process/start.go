@@ -7,7 +7,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // StartWait spawns an actor under parent and waits until it has started: for an actor made with Props, until it is Ready,
@@ -45,8 +45,8 @@ func StartWait(ctx context.Context, parent actor.SpawnerContext, props *actor.Pr
 	}
 	router := made.router(system, pid)
 	if router != nil {
-		m.proc = router.proc
-		router.attach(pid, parent.Self())
+		m.proc = router.Process()
+		router.Attach(pid, parent.Self())
 	}
 	if m.proc == nil { // a spawn function of the user's
 		m.proc, _ = system.ProcessRegistry.Get(pid)

@@ -12,7 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/extensions"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/plumbing/sched"
@@ -32,8 +32,8 @@ type plane struct {
 	incarnation uint64
 	seq         atomic.Uint64
 	slots       slots
-	port        atomic.Pointer[Port] // the way to other members; nil without one
-	resolves    sync.Once            // that p.resolve is in the registry
+	connection  atomic.Pointer[connection] // the way to other members; nil without one
+	resolves    sync.Once                  // that p.resolve is in the registry
 
 	// The ids of our own processes: what for, the incarnation, and (to be appended) the sequence number.
 	callPrefix, monitorPrefix string
@@ -48,7 +48,6 @@ type plane struct {
 
 	plain     plainWatches
 	vacancies vacancies
-	slowPools sync.Map // the time at which each *pool became a SlowRouter
 
 	outcomes outcomes.Board
 	gate     sched.Gate

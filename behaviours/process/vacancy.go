@@ -7,7 +7,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -41,12 +41,6 @@ type core interface {
 	ready() bool
 	count() Counts
 }
-
-// ObeysStop tells package process that a supervisor never stops itself, so no escalation may undo its stop.
-func (*state) ObeysStop() {}
-
-// ObeysStop is that of state.
-func (*pool) ObeysStop() {}
 
 func newCore(spec Spec) core {
 	if spec.Strategy == SimpleOneForOne {
@@ -101,13 +95,14 @@ func newShell(ctx actor.Context, spec Spec) *shell {
 
 func (h *shell) machine() process.Machine[core, event, effect] {
 	return process.Machine[core, event, effect]{
-		State:   h.core,
-		Step:    func(c core, ev event) (core, []effect) { return c, c.step(ev) },
-		Lift:    h.lift,
-		Perform: h.perform,
-		Futures: true,
-		Ready:   h.core.ready,
-		Stop:    func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
+		State:     h.core,
+		Step:      func(c core, ev event) (core, []effect) { return c, c.step(ev) },
+		Lift:      h.lift,
+		Perform:   h.perform,
+		Futures:   true,
+		ObeysStop: true,
+		Ready:     h.core.ready,
+		Stop:      func(actor.Context) (event, bool) { return halt{process.ErrShutdown}, true },
 		Failed: func(_ actor.Context, pid *actor.PID, reason error) (event, bool) {
 			rec, ok := h.byPID[pid]
 			if !ok {

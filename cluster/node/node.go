@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
@@ -140,8 +142,8 @@ func (n *Node) hooks() assembly.Hooks {
 
 func (n *Node) assemble() error {
 	// What can be refused comes first: nothing acts before it is there.
-	if err := checkHost(hostFields(n.system), hostSpawner); err != nil {
-		return err
+	if err := hostapi.Check(n.system); err != nil {
+		return fmt.Errorf("node: %w", err)
 	}
 	if n.cfg.Admin != "" {
 		if err := n.openAdmin(n.Done()); err != nil {

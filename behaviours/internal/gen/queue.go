@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -15,7 +16,7 @@ func Bounded(behaviour string, limit int) actor.PropsOption {
 	full := fmt.Errorf("%s: %d calls and casts wait already: %w", behaviour, limit, process.ErrOverload)
 	return actor.WithSpawnFunc(func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
 		b := &bounded{Mailbox: actor.Unbounded()(), system: system, self: system.NewLocalPID(id), limit: int64(limit), full: full}
-		own := props.Clone(process.WithMailbox(func() actor.Mailbox { return b }))
+		own := props.Clone(process.WithMailbox(func() actor.Mailbox { return b }), hostapi.WithCell)
 		return actor.DefaultSpawner(system, id, own, parent)
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/extensions"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // A flight is a write that has not returned.

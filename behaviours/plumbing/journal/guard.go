@@ -1,17 +1,15 @@
 package journal
 
 import (
-	"log/slog"
-	"runtime/debug"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // Guard is an option that puts each actor of the Props, and all its descendants, below the Fence that Of returns for that actor, and below
-// role, which may be nil. It comes after the user's receiver middleware.
+// role, which may be nil. It comes after the user's receiver middleware and mailbox.
 func Guard(role *Fence) actor.PropsOption { return guard{role: role}.apply }
 
 // A guard has the fences that an actor passes on to its children.
@@ -21,7 +19,8 @@ type guard struct {
 }
 
 func (g guard) apply(props *actor.Props) {
-	hostapi.PrecedeMiddleware(props, g.receive)
+	hostapi.WithCellIfPlain(props) // a refused write panics, which must not halt a stop
+	hostapi.PrecedeMiddleware(props, atStart(g.attach))
 	hostapi.PrecedeSpawnMiddleware(props, g.passOn)
 }
 
@@ -52,41 +51,36 @@ func (g guard) passOn(next actor.SpawnFunc) actor.SpawnFunc {
 	}
 }
 
-func (g guard) receive(next actor.ReceiverFunc) actor.ReceiverFunc {
-	return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
-		switch envelope.Message.(type) {
-		case *actor.Started:
-			if hostapi.IsPersistent(c.Actor()) {
-				c = g.attach(c)
+// GuardEach is an option that puts the actors of the Props, but not their descendants, below the Fence that fence returns at each write. It
+// comes after the user's receiver middleware.
+func GuardEach(fence func() *Fence) actor.PropsOption {
+	first := atStart(func(c actor.ReceiverContext) actor.ReceiverContext { return attach(c, fence) })
+	return func(props *actor.Props) { hostapi.PrecedeMiddleware(props, first) }
+}
+
+// atStart is a middleware that replaces the context with which a persistent actor gets Started.
+func atStart(replace func(actor.ReceiverContext) actor.ReceiverContext) actor.ReceiverMiddleware {
+	return func(next actor.ReceiverFunc) actor.ReceiverFunc {
+		return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {
+			if _, starts := envelope.Message.(*actor.Started); starts && hostapi.IsPersistent(c.Actor()) {
+				c = replace(c)
 			}
-		case *actor.Stopping, *actor.Terminated, *actor.Stopped:
-			if w := writerOf(c.Actor()); w != nil && w.stopsAt(envelope.Message) {
-				defer logPanic(c)
-			}
+			next(c, envelope)
 		}
-		next(c, envelope)
 	}
 }
 
 func (g guard) attach(c actor.ReceiverContext) actor.ReceiverContext {
 	own := Of(g.at(c.Self()).root)
 	if g.role != nil {
-		c = Attach(c, func() *Fence { return g.role })
+		c = attach(c, func() *Fence { return g.role })
 	}
-	return Attach(c, func() *Fence { return own })
+	return attach(c, func() *Fence { return own })
 }
 
-// logPanic is deferred around the messages of a stop, which Proto.Actor would never finish after a refused write or another panic.
-func logPanic(c actor.ReceiverContext) {
-	if v := recover(); v != nil {
-		c.ActorSystem().Logger().Error("panic in a persistent actor that is being stopped",
-			slog.String("actor", c.Self().GetId()), slog.Any("panic", v), slog.String("stack", string(debug.Stack())))
-	}
-}
-
-// Attach puts one actor below the Fence that fence returns at each write. A receiver middleware before persistence.Using calls it at
+// attach puts one actor below the Fence that fence returns at each write. A receiver middleware before persistence.Using calls it at
 // Started, and passes on the context that it returns.
-func Attach(c actor.ReceiverContext, fence func() *Fence) actor.ReceiverContext {
+func attach(c actor.ReceiverContext, fence func() *Fence) actor.ReceiverContext {
 	mixin, isPersistent := hostapi.MixinOf(c.Actor())
 	full, isFull := c.(actor.Context)
 	if !isPersistent || !isFull {

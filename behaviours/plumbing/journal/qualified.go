@@ -10,7 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to check the journals of users' actors
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // A Qualified describes the name NAME@GROUP, which an actor gets on a member where another group has NAME. A persistent actor is safe at or

@@ -11,16 +11,15 @@ import (
 	"github.com/asynkron/protoactor-go/persistence" //nolint:depguard // package persistence is used only to guard the journals of users' actors
 	"google.golang.org/protobuf/proto"
 
-	"github.com/gendac/gendac/behaviours/internal/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 )
 
 // A writer stands between one incarnation of an actor and its provider.
 type writer struct {
 	persistence.ProviderState
-	name       *string // the journal's name in the actor's Mixin
-	fences     []func() *Fence
-	flights    *flights
-	isStopping bool // only the actor's turn uses this
+	name    *string // the journal's name in the actor's Mixin
+	fences  []func() *Fence
+	flights *flights
 }
 
 // writerOf returns nil unless an actor has replayed its journal below a Fence.
@@ -35,13 +34,6 @@ func writerOf(a actor.Actor) *writer {
 	}
 	w, _ := provider.(*writer)
 	return w
-}
-
-// stopsAt reports whether a message of the life cycle belongs to the actor's stop.
-func (w *writer) stopsAt(msg any) bool {
-	_, isOfChild := msg.(*actor.Terminated)
-	w.isStopping = w.isStopping || !isOfChild
-	return w.isStopping
 }
 
 func (w *writer) presentFences() fences {

@@ -138,6 +138,7 @@ func (p *puppet) handle(c actor.Context, msg any) (reply any) {
 	switch msg := msg.(type) {
 	case *actor.Started:
 		p.pause("start")
+		p.forwardStart(c)
 		p.spawnChildren(c)
 	case *actor.Restarting:
 		p.end(false)
@@ -147,6 +148,15 @@ func (p *puppet) handle(c actor.Context, msg any) (reply any) {
 		return p.work(c, int(msg.GetValue()))
 	}
 	return nil
+}
+
+// forwardStart does what a proxy does with every message. Proto.Actor passes Started on only for an actor that has a middleware.
+func (p *puppet) forwardStart(c actor.Context) {
+	if part := p.parts[p.part]; part.kind.hasContext() && part.variant%4 == 0 {
+		target := actor.NewFuture(c.ActorSystem(), time.Microsecond)
+		c.Forward(target.PID())
+		p.saw("forward", target.Wait())
+	}
 }
 
 func (p *puppet) spawnChildren(c actor.Context) {

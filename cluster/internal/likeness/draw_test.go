@@ -41,7 +41,7 @@ type part struct {
 	kind    kind
 	parent  int
 	spawn   string // the method by which a plain parent spawns it
-	variant int    // chooses a supervisor's strategy and shutdown, and a group's routee
+	variant int    // chooses a supervisor's strategy and shutdown, a group's routee, and whether an actor forwards Started
 	options []string
 }
 

@@ -1,0 +1,103 @@
+package protocol
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/process/internal/wire"
+)
+
+// maxTargets bounds the targets that are remembered for one member.
+const maxTargets = 4096
+
+// A Peer is one incarnation of another member, as the caller of all its calls to a Handler. It keeps nothing for a call, so it
+// sends every answer, and the other member takes the first one.
+type Peer struct {
+	port    *Port
+	address string
+	born    uint64                // the other member's incarnation
+	targets map[string]*actor.PID // the targets of its calls, by id, to save allocations; only Arrived uses it
+}
+
+func (t *Port) peerAt(address string, incarnation uint64) *Peer {
+	if known, ok := t.peers.Load(address); ok && known.(*Peer).born == incarnation {
+		return known.(*Peer)
+	}
+	m := &Peer{port: t, address: address, born: incarnation, targets: map[string]*actor.PID{}}
+	t.peers.Store(address, m)
+	return m
+}
+
+// Target returns the PID of an actor of this member. Only Local.Asked may call it.
+func (m *Peer) Target(id []byte) *actor.PID {
+	if pid, ok := m.targets[string(id)]; ok {
+		return pid
+	}
+	pid := actor.NewPID(m.port.system.Address(), string(id))
+	if _, exists := m.port.system.ProcessRegistry.GetLocal(pid.GetId()); exists {
+		if len(m.targets) == maxTargets {
+			clear(m.targets)
+		}
+		m.targets[pid.GetId()] = pid
+	}
+	return pid
+}
+
+func (t *Port) asked(from *Peer, seq uint64, target []byte, req Payload, within time.Duration) {
+	if string(target) == partingID {
+		from.parts(seq)
+		return
+	}
+	t.local.Asked(from, seq, target, req, within)
+}
+
+// Incarnation returns that of the other member.
+func (m *Peer) Incarnation() uint64 { return m.born }
+
+// Reply answers a call.
+func (m *Peer) Reply(seq uint64, reply Payload) error {
+	ref := Ref{m.born, seq}
+	head := NewBuffer()
+	defer head.Release()
+	head.bytes = appendReplyHead(head.bytes, ref, reply)
+	sent, err := m.port.sendLean(m.address, head.bytes, reply.Body.Data)
+	if !sent && err == nil {
+		err = m.send(&wire.Answer{Ref: wireRef(ref), Body: reply.Wire()})
+	}
+	return err
+}
+
+// Fail answers a call with an error, and reports whether that could be sent.
+func (m *Peer) Fail(seq uint64, failure error) bool {
+	err := m.send(&wire.Answer{Ref: wireRef(Ref{m.born, seq}), Failure: m.port.local.FailureOf(failure)})
+	if err != nil {
+		m.port.system.Logger().Debug("answer not sent", slog.String("addr", m.address), slog.Any("err", err))
+	}
+	return err == nil
+}
+
+func (m *Peer) send(a *wire.Answer) error {
+	return m.port.send(m.address, &wire.Frame{What: &wire.Frame_Answer{Answer: a}})
+}
+
+// A Served call waits for an actor of this member.
+type Served interface {
+	// Cancel ends the wait, because the caller's member is down.
+	Cancel()
+}
+
+// Serve keeps a call until Served is called, or its member is down.
+func (m *Peer) Serve(seq uint64, call Served) {
+	m.port.mu.Lock()
+	defer m.port.mu.Unlock()
+	m.port.serving[remoteRef{m.address, Ref{m.born, seq}}] = call
+}
+
+// Served undoes Serve.
+func (m *Peer) Served(seq uint64) {
+	m.port.mu.Lock()
+	defer m.port.mu.Unlock()
+	delete(m.port.serving, remoteRef{m.address, Ref{m.born, seq}})
+}
