@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"time"
 
@@ -212,8 +213,11 @@ func (e *UncertainError) Error() string {
 	if e.openItself() {
 		return fmt.Sprintf("gdict: %v: it may have been done or not: %v", e.write.what, e.err)
 	}
-	return fmt.Sprintf("gdict: %v: an earlier attempt may have been done, the last one was not: %v", e.write.what, e.err)
+	return fmt.Sprintf("gdict: %v: it may have been done or not: it got no answer, and repeating it has failed: %s", e.write.what, unassured.Replace(e.err.Error()))
 }
+
+// unassured removes what the error of one attempt says of the whole write.
+var unassured = strings.NewReplacer("; nothing was done", "", ", and nothing was done", "")
 
 // Unwrap returns genleader.ErrUncertain and what ended the last attempt or the wait.
 func (e *UncertainError) Unwrap() []error {

@@ -154,7 +154,7 @@ func TestARefusalDoesNotHideWhatAnEarlierAttemptDid(t *testing.T) {
 			if !errors.Is(err, genleader.ErrUncertain) || errors.As(err, &limit) || errors.Is(err, genleader.ErrNoLeader) || errors.Is(err, genleader.ErrOverloaded) {
 				t.Errorf("%s: %v; it was done by the first attempt", name, err)
 			}
-			if says := "gdict: store \"k\": an earlier attempt may have been done, the last one was not: "; !strings.HasPrefix(err.Error(), says) {
+			if says := "gdict: store \"k\": it may have been done or not: "; !strings.HasPrefix(err.Error(), says) || strings.Contains(err.Error(), "nothing was done") {
 				t.Errorf("%s: it says %q, wanted %q", name, err, says)
 			}
 			if attempts != 2 {
