@@ -82,7 +82,7 @@ func (p *pair) links(t *testing.T) {
 
 func (p *pair) failover(t *testing.T) {
 	p.one.sees("#unit-pair", "a1 activeb1 standby")
-	p.one.sees("#member-a1", "pair starts on b1 after")
+	p.one.sees("#member-a1", "pair moves from a1 to b1 after")
 	p.one.sees("#connection", "live")
 	p.one.tabTo("#member-b1 a")
 	p.two.open("unit?name=pair")
@@ -94,7 +94,7 @@ func (p *pair) failover(t *testing.T) {
 	if time.Since(killed) > 10*time.Second {
 		t.Error("only the regular load has shown it")
 	}
-	p.one.sees("#summary", "failover of pair from a1")
+	p.one.sees("#summary", "pair: failover from a1")
 	p.one.sees("#alarms", "redundancy-lost")
 	p.one.sees("#member-b1", "Everything stops")
 	p.two.sees("#stages", "wait until a1 cannot act")
@@ -102,10 +102,11 @@ func (p *pair) failover(t *testing.T) {
 	if !p.one.focuses("#member-b1 a") {
 		t.Error("the update has taken the focus")
 	}
+	p.one.sees("#doctor", "need an operator")
 	p.one.examine("failover")
 	fmt.Fprintln(p.In)
 	p.one.sees("#unit-pair", "a1 standby")
-	p.one.sees("#member-b1", "pair starts on a1")
+	p.one.sees("#member-b1", "pair moves from b1 to a1")
 	if p.one.open("overview"); *readme {
 		p.one.sees("#connection", "live")
 		p.one.shoot("../../docs/operate/page.png")
@@ -117,7 +118,7 @@ func (p *pair) switchover(*testing.T) {
 	b.tabTo("a[href*=switchover]")
 	b.press("\r")
 	b.sees("pre", "gendac switchover pair --reason")
-	b.sees("#forecast", "pair starts on a1")
+	b.sees("#forecast", "pair moves from b1 to a1")
 	b.examine("order")
 	b.tabTo("[name=reason]")
 	b.press("new kernel\r")
@@ -132,7 +133,7 @@ func (p *pair) whatIf(t *testing.T) {
 	rig.Check(t, err)
 	b.open("plan")
 	b.do(chromedp.Click("[name=down][value=a1]"), chromedp.Click("#foresee"))
-	b.sees("#forecast", "pair starts on b1 after")
+	b.sees("#forecast", "pair moves from a1 to b1 after")
 	b.sees("#forecast", "gendac plan --if 'down a1'")
 	if eval[bool](b, `!!document.querySelector("#changes")`) {
 		t.Error("the specification has changed on its way through the form")
@@ -143,7 +144,7 @@ func (p *pair) whatIf(t *testing.T) {
 
 func (p *pair) views(t *testing.T) {
 	for view, text := range map[string]string{
-		"overview": "3 of 3 voters", "unit?name=pair": "takeover(b1)", "member?name=a1": "in the last minute", "plan?down=a1": "redundancy-lost",
+		"overview": "3 of 3 voters", "unit?name=pair": "takeover from b1", "member?name=a1": "in the last minute", "plan?down=a1": "redundancy-lost",
 		"history": "failover from a1", "audit": "new kernel", "dictionary?prefix=gendac/": "gendac/order/pair",
 		"actors?member=a1": "1 instances have controllers", "logs?member=b1": "state kept",
 	} {

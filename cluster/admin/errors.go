@@ -37,6 +37,8 @@ var (
 	ErrNotAlive = errors.New("admin: the member does not answer itself")
 	// ErrUnknownWish means that there is no wish of that number: it may have ended long ago.
 	ErrUnknownWish = errors.New("admin: there is no such wish")
+	// ErrChanged means that the forecast which a wish expects no longer holds: see model.Wish.Expect. Nothing was stored.
+	ErrChanged = errors.New("admin: the cluster has changed since the forecast, so nothing was done")
 	// ErrOtherVersion means that the specification has changed since the caller read it. Redo the change on the new version.
 	ErrOtherVersion = errors.New("admin: the cluster has another version of the specification")
 	// ErrUnknownVersion means that no version of that number is stored.
@@ -150,6 +152,7 @@ var refusals = []refusal{
 	{"target_not_ready", ErrTargetNotReady, http.StatusConflict, ExitConflict, nil},
 	{"preferred", ErrPreferred, http.StatusConflict, ExitConflict, nil},
 	{"unknown_wish", ErrUnknownWish, http.StatusNotFound, ExitNotFound, nil},
+	{"changed", ErrChanged, http.StatusConflict, ExitConflict, nil},
 	{"other_version", ErrOtherVersion, http.StatusConflict, ExitConflict, nil},
 	{"unknown_version", ErrUnknownVersion, http.StatusNotFound, ExitNotFound, nil},
 	{"fixed", ErrFixed, http.StatusConflict, ExitConflict, nil},

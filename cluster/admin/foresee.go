@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
@@ -27,13 +28,22 @@ type Supposition struct {
 // An Outlook is the forecast for a Supposition. It assumes that all members in contact carry out their orders.
 type Outlook struct {
 	Steps []model.Step `json:"steps"` // the leader's steps, in order
-	// Moved are the units that move or start again. How long they stand still does not include the time of their own stop and start.
-	Moved  []model.Moved `json:"moved"`
+	// Moved are the units that move or start again. Their outage does not include the time of their own stop and start.
+	Moved []model.Moved `json:"moved"`
+	// Stopped are the units that stop, and start nowhere else.
+	Stopped []model.Unit `json:"stopped,omitempty"`
+	// Refused has a sentence for each wish or specification that would be refused, and Waiting for each wish that would stay open.
+	Refused []string `json:"refused,omitempty"`
+	Waiting []string `json:"waiting,omitempty"`
+	// Basis is for model.Wish.Expect. It is empty unless the Supposition is one wish and nothing else.
+	Basis string `json:"basis,omitempty"`
+
 	Alarms []model.Alarm `json:"alarms"` // the alarms that remain
 	Rest   bool          `json:"rest"`   // nothing more happens within Ahead
-	// MoreSteps and MoreMoved count the entries beyond MostForeseen, which a Client does not receive.
-	MoreSteps int `json:"more_steps,omitempty"`
-	MoreMoved int `json:"more_moved,omitempty"`
+	// MoreSteps, MoreMoved and MoreStopped count the entries beyond MostForeseen, which a Client does not receive.
+	MoreSteps   int `json:"more_steps,omitempty"`
+	MoreMoved   int `json:"more_moved,omitempty"`
+	MoreStopped int `json:"more_stopped,omitempty"`
 	// Survival has each value of a failure-domain label, and then each member that is up, if it was asked for.
 	Survival []Survival `json:"survival,omitempty"`
 }
@@ -46,7 +56,26 @@ func (o Outlook) NoMajority() (why string, is bool) {
 	return o.Alarms[0].Why, true
 }
 
-// MostForeseen is the most steps, and the most moved units, that a Client receives. It receives all alarms.
+// Stops says in one sentence which units stop; it is empty if none does.
+func (o Outlook) Stops() string {
+	const named = 3
+	var names []string
+	for _, unit := range o.Stopped[:min(named, len(o.Stopped))] {
+		names = append(names, unit.String())
+	}
+	switch all := len(o.Stopped) + o.MoreStopped; {
+	case all == 0:
+		return ""
+	case all == 1:
+		return names[0] + " stops"
+	case all > named:
+		return fmt.Sprintf("%s and %d more units stop", strings.Join(names, ", "), all-named)
+	default:
+		return strings.Join(names, ", ") + " stop"
+	}
+}
+
+// MostForeseen is the most steps, moved units and stopped units that a Client receives. It receives all alarms.
 const MostForeseen = 1000
 
 // Foresee implements Specifications.
@@ -72,6 +101,14 @@ func (r remoteSpecifications) Foresee(ctx context.Context, what Supposition) (Ou
 func outlookIn(o *adminv1.Outlook) (in Outlook, err error) {
 	in = Outlook{Rest: o.GetRest(), Moved: []model.Moved{}, MoreSteps: int(o.GetMoreSteps()), MoreMoved: int(o.GetMoreMoved())}
 	in.Survival = survivalIn(o.GetSurvival())
+	in.Refused, in.Waiting, in.Basis, in.MoreStopped = o.GetRefused(), o.GetWaiting(), o.GetBasis(), int(o.GetMoreStopped())
+	for _, name := range o.GetStopped() {
+		unit, err := adminwire.UnitIn(name)
+		if err != nil {
+			return in, err
+		}
+		in.Stopped = append(in.Stopped, unit)
+	}
 	if in.Steps, err = stepsIn(o.GetSteps()); err != nil {
 		return in, err
 	}

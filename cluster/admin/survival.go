@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/model"
@@ -46,9 +47,22 @@ func (s Survival) String() string {
 	case s.Loses == LossOfMajority:
 		return "the loss of " + s.Subject() + " would stop everything: " + s.Why
 	case s.Units == 1:
-		return "the loss of " + s.Subject() + " would stop " + s.Why
+		return "the loss of " + s.Subject() + " would stop " + s.afterwards()
 	default:
-		return fmt.Sprintf("the loss of %s would stop %d units, such as %s", s.Subject(), s.Units, s.Why)
+		return fmt.Sprintf("the loss of %s would stop %d units, such as %s", s.Subject(), s.Units, s.afterwards())
+	}
+}
+
+// afterwards is Why, which names a unit and its obstacle, in words that cannot be taken for the present.
+func (s Survival) afterwards() string {
+	unit, why, found := strings.Cut(s.Why, ": ")
+	switch {
+	case !found:
+		return s.Why
+	case s.Member != "" && why == s.Member+" is not in contact":
+		return unit + ", which no other member may run"
+	default:
+		return unit + ". After that loss: " + why
 	}
 }
 

@@ -279,7 +279,7 @@ func TestAPrimaryServesAgainIfItsSuccessorFallsBehind(t *testing.T) {
 
 // The standby misses the primary's last writes, and returns when the primary has been sent away.
 func TestTheAlarmNamesTheWishThatKeepsTheLatestDataOut(t *testing.T) {
-	for command, obstacle := range map[string]string{"drain a1": "blocked", "block a1": "blocked", "unpermit db a1": "barred from it"} {
+	for command, obstacle := range map[string]string{"drain a1": "blocked", "block a1": "blocked", "unpermit db a1": "not permitted to run it"} {
 		t.Run(command, func(t *testing.T) {
 			d := &database{}
 			out, alarms := d.play(t, "", "2s kill b1 for 8s\n4s "+command+" for 10s")

@@ -139,6 +139,7 @@ func TestOperations(t *testing.T) {
 		playPayouts(t, seed, total)
 		playThin(t, seed, k, total)
 		playTickets(t, seed, total)
+		playForecasts(t, seed, total)
 		playWallets(t, seed, k, total)
 		s := parse(t, siteOf(seed))
 		if *onlySite != "" && s.Cluster != *onlySite {
@@ -162,7 +163,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws) {
+	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws, forecastOutcomes) {
 		if *seedCount >= seedsOfCI && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}

@@ -23,5 +23,5 @@ type Moved struct {
 	To     Member        `json:"to"`
 	Kind   app.Kind      `json:"kind"`
 	Cause  string        `json:"cause"`
-	Lasted time.Duration `json:"lasted"` // from when the leader noticed the end or ordered the stop, until it heard that the unit ran
+	Lasted time.Duration `json:"lasted"` // from when the unit is last known to have served, until the leader heard that it ran
 }

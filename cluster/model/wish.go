@@ -23,6 +23,9 @@ type Wish struct {
 	At     time.Time `json:"at"`
 	Until  time.Time `json:"until,omitzero"` // a deadline, also for a Drain, or the end of one that stands; zero: none
 
+	// Expect is the Basis of this wish's forecast, or empty. With it, Ask stores the wish only if that forecast still holds, and only once.
+	Expect string `json:"-"`
+
 	State  WishState `json:"state"`
 	Begun  bool      `json:"begun,omitempty"`  // Move, Restart and Rebalance: an active has been told to leave its role
 	Recall string    `json:"recall,omitempty"` // Move, Restart and Rebalance: it was taken back, by whom and when. What has begun is finished
@@ -36,11 +39,23 @@ func (w *Wish) Succeeded() bool { return w.State == Done && w.Code != HandoverLo
 
 // Subject is what is asked, and of whom, in the words of the command line.
 func (w *Wish) Subject() string {
-	text := strings.Join(strings.Fields(fmt.Sprintf("%v %v %s %s", w.What, w.Unit, w.Member, w.Mode)), " ")
+	command := w.What.Command()
+	if w.What == Move && w.Member == "" {
+		command = "switchover"
+	}
+	text := strings.Join(strings.Fields(fmt.Sprintf("%s %v %s %s", command, w.Unit, w.Member, w.Mode)), " ")
 	if w.Force {
 		text += " --force"
 	}
 	return text
+}
+
+// Status is the State for people. A wish that is done and still stands is "in force".
+func (w *Wish) Status() string {
+	if w.State == Done && w.What.Stands() {
+		return "in force"
+	}
+	return w.State.String()
 }
 
 // OwnPause is the number of the pause with which the cluster answers the loss of many members. No other wish has it.
@@ -96,6 +111,14 @@ var asked = []string{
 
 // String returns the word for it.
 func (a Asked) String() string { return enum.Name(asked, a) }
+
+// Command returns its name on the command line.
+func (a Asked) Command() string {
+	if a == Bar {
+		return "unpermit"
+	}
+	return a.String()
+}
 
 // MarshalText encodes it as its word.
 func (a Asked) MarshalText() ([]byte, error) { return enum.Encode(asked, a) }

@@ -29,7 +29,8 @@ type Control struct {
 func (n *Node) Control() Control { return Control{n.core.Control(), n} }
 
 // Ask stores a wish and returns it with its ID. The leader starts on it at once; Await reports the outcome. If the error matches
-// admin.ErrNoLeader, the wish was not stored. If it matches admin.ErrUncertain, it may have been.
+// admin.ErrNoLeader, the wish was not stored. If it matches admin.ErrUncertain, it may have been. With Wish.Expect it may match
+// admin.ErrChanged.
 func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	return c.body.Ask(ctx, w)
 }
@@ -124,7 +125,7 @@ func (c Control) Events(ctx context.Context, since model.Since) iter.Seq[model.O
 
 // Foresee predicts what the cluster would do if something happened now. It changes nothing, and any member can answer. It plans as the
 // leader does, and assumes that every order is carried out at once. The error matches admin.ErrUnknownMember for an unknown member, and
-// admin.ErrBadRequest for a wish or specification that would be refused. It costs time in the number of all units.
+// admin.ErrBadRequest for a malformed wish or specification; Outlook.Refused has other refusals. It costs time in the number of all units.
 func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Outlook, error) {
 	return c.body.Foresee(ctx, what)
 }

@@ -129,7 +129,7 @@ func (n *Node) hooks() assembly.Hooks {
 		},
 		Agent: func(c *agent.Config) {
 			c.BeforeQuiesced, c.Restarted = n.balancers.awaitWithdrawn, n.telemetry.Hooks.Restarted
-			c.GuardDir = n.cfg.guardDir
+			c.GuardDir, c.Unguarded = n.cfg.guardDir, n.guard == nil
 		},
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {

@@ -181,7 +181,7 @@ func (c *restorable) checkRestored(lastRev uint64) {
 			holding = append(holding, w.Subject())
 		}
 	}
-	if !slices.Equal(holding, []string{"bar pair a1", "pause"}) {
+	if !slices.Equal(holding, []string{"unpermit pair a1", "pause"}) {
 		t.Errorf("wishes: %q", holding)
 	}
 	c.ok(nil, errors.Join(a1.Control().Resume(ctx, model.Unit{}), a1.Control().Permit(ctx, model.Unit{Group: "pair"}, "a1")))

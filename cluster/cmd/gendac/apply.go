@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -167,7 +168,7 @@ func printApplied(out io.Writer, a admin.Applied) {
 // printFirst prints the first of many.
 func printFirst[T fmt.Stringer](out io.Writer, what string, all []T) {
 	for _, one := range all[:min(mostLines, len(all))] {
-		fmt.Fprintf(out, "%s%v\n", what, one)
+		fmt.Fprintf(out, "%s%s\n", what, wishes.Spelled(one.String()))
 	}
 	if more := len(all) - mostLines; more > 0 {
 		fmt.Fprintf(out, "%sand %d more\n", what, more)

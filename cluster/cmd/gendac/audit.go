@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -36,7 +37,7 @@ func auditCommand() *cobra.Command {
 		Short: "Show who has changed what, and the result",
 		Long: `audit lists the latest calls that could change the cluster, through any member. WHO is the caller as the member identified
 it: a Unix user, a token, a certificate or an address. BY is the name that the caller gave. RESULT is ok, or the code of the
-refusal. A burst of similar calls is shown as one.`,
+refusal, also if the leader has refused a wish later. A burst of similar calls is shown as one.`,
 		Example: "  gendac audit\n  gendac audit --last 5 --json",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -62,14 +63,14 @@ func printCalls(out io.Writer, calls []model.Call) error {
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "WHEN\tMEMBER\tWHO\tWHAT\tRESULT\tWHY\tBY")
 	for _, c := range calls {
-		what := c.Procedure
+		what := c.Command()
 		if c.Of != "" {
-			what += " " + shown(c.Of)
+			what = strings.TrimSpace(what + " " + shown(c.Of))
 		}
 		if c.More > 0 {
 			what += ", and " + plural.Of(c.More, "more call")
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", clock(c.At), c.Caller.Member, c.Caller.Who, what, c.Result, orDash(c.Why), orDash(c.By))
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", clock(c.At), c.Caller.Member, c.Caller.Who, what, c.Outcome(), orDash(c.Why), orDash(c.By))
 	}
 	return t.Flush()
 }

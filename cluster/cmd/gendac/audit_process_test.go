@@ -23,7 +23,7 @@ func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 	s.must(t, "b1", "dict", "put", "eur", "secret", "--reason", "a new price")
 	s.must(t, "b1", "pause", "--reason", "upgrade", "--wait", "0s")
 	// The wish has its caller at once. What was only a call is seen elsewhere a little later.
-	s.told(t, "a1", "Control/Ask pause", "ok", "upgrade", whoAsks())
+	s.told(t, "a1", "pause", "ok", "upgrade", whoAsks())
 	s.told(t, "a1", "Dictionary/Store eur", "ok", "a new price", whoAsks())
 	s.running["b1"].Signal(syscall.SIGKILL)
 	s.running["b1"].Exit(2 * time.Minute)

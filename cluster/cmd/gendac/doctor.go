@@ -2,9 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -14,8 +14,6 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/plural"
-	"github.com/gendac/gendac/cluster/model"
-	"github.com/gendac/gendac/cluster/spec"
 )
 
 func doctorCommand() *cobra.Command {
@@ -43,10 +41,8 @@ Each finding comes with what to do. The exit status is 0 if nothing has to be do
 
 // examined is what the members have said, and what is wrong with that.
 type examined struct {
-	heard, members int
-	found          []admin.Alarm
-	survival       []admin.Survival
-	unforeseen     error // why there is no survival
+	adminserver.Examination
+	found []admin.Alarm
 }
 
 func examine(ctx context.Context, c admin.Client) (e examined, err error) {
@@ -58,38 +54,9 @@ func examine(ctx context.Context, c admin.Client) (e examined, err error) {
 	if err != nil {
 		return e, err
 	}
-	for _, m := range members {
-		if m.Err == "" {
-			e.heard++
-		}
-	}
-	e.members, e.found = len(members), adminserver.Diagnose(o, members, time.Now())
-	if o.Status.Leader == "" {
-		return e, nil
-	}
-	_, stored, err := c.Specifications().Version(ctx, 0)
-	if err == nil { // a new cluster has none for a moment
-		e.found = append(e.found, asynchronousByDefault(stored)...)
-	}
-	seen, err := c.Specifications().Foresee(ctx, admin.Supposition{Survival: true})
-	e.survival, e.unforeseen = seen.Survival, err // the other findings stand without it
-	for _, s := range e.survival {
-		if a, found := s.Finding(); found {
-			e.found = append(e.found, a)
-		}
-	}
+	e.Examination = adminserver.Examine(ctx, c, members, o.Status)
+	e.found = e.Findings(o, time.Now())
 	return e, nil
-}
-
-// asynchronousByDefault finds the databases that a release up to 0.8 has stored without the field synchronous.
-func asynchronousByDefault(s *spec.Spec) (found []admin.Alarm) {
-	for _, name := range slices.Sorted(maps.Keys(s.Applications)) {
-		if p := s.Applications[name].Postgres; p != nil && p.Synchronous == nil {
-			text := name + " replicates asynchronously, by the default of a former release, so a failover can lose acknowledged commits"
-			found = append(found, admin.Alarm{Name: model.AlarmAsynchronous, Text: text}.Declared())
-		}
-	}
-	return found
 }
 
 // printSurvival says what each loss would mean, unless a finding does. It reports whether it has named a loss that would stop something.
@@ -117,32 +84,27 @@ func printSurvival(w io.Writer, all []admin.Survival) (hasWarned bool) {
 
 // print returns an error if something has to be done.
 func (e examined) print(w io.Writer, f form) error {
-	urgent := 0
-	for _, a := range e.found {
-		if a.Severity != admin.Notice {
-			urgent++
-		}
-		if f.data() {
-			if err := f.item(w, a); err != nil {
-				return err
-			}
-		}
+	if err := each(f, e.printText)(w, e.found); err != nil {
+		return err
 	}
-	if !f.data() {
-		if err := printAlarms(w, e.found); err != nil {
-			return err
-		}
-		hasWarned := printSurvival(w, e.survival)
-		if e.unforeseen != nil {
-			fmt.Fprintf(w, "it is not known which losses the cluster survives: %v\n", e.unforeseen)
-		}
-		if len(e.found) == 0 && !hasWarned && e.unforeseen == nil {
-			fmt.Fprint(w, "all is well: ")
-		}
-		fmt.Fprintf(w, "%d of %s answered\n", e.heard, plural.Either(e.members, "member has", "members have"))
-	}
-	if urgent > 0 {
-		return fmt.Errorf("findings that need an operator: %d", urgent)
+	if verdict := adminserver.Verdict(e.found); verdict != "" {
+		return errors.New(verdict)
 	}
 	return nil
+}
+
+func (e examined) printText(w io.Writer, found []admin.Alarm) error {
+	if err := printAlarms(w, found); err != nil {
+		return err
+	}
+	hasWarned := printSurvival(w, e.Survival)
+	if e.Unforeseen != nil {
+		fmt.Fprintf(w, "it is not known which losses the cluster survives: %v\n", e.Unforeseen)
+	}
+	if len(found) == 0 && !hasWarned && e.Unforeseen == nil {
+		fmt.Fprint(w, "all is well: ")
+	}
+	heard := slices.DeleteFunc(slices.Clone(e.Members), func(m admin.Checkup) bool { return m.Err != "" })
+	_, err := fmt.Fprintf(w, "%d of %s answered\n", len(heard), plural.Either(len(e.Members), "member has", "members have"))
+	return err
 }

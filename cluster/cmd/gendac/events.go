@@ -81,7 +81,7 @@ func printOccurrence(out io.Writer, o model.Occurrence) error {
 	case model.MemberChanged:
 		what = o.Member + ": " + what
 	case model.UnitsMoved:
-		what += fmt.Sprintf(", down for %d ms", o.Outage)
+		what += fmt.Sprintf(", outage %d ms", o.Outage)
 		if o.Count > 1 {
 			what += fmt.Sprintf(" (half of them %d ms or less)", o.Median)
 		}

@@ -41,7 +41,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 		t.Error("the death of a1 is not told")
 	}
 	rest := text
-	for _, want := range []string{"  unit           pair: is to be active on b1: failover(a1)", "  unit           pair: runs on b1", "  move           pair: failover from a1, down for "} {
+	for _, want := range []string{"  unit           pair: is to be active on b1: failover from a1", "  unit           pair: runs on b1", "  move           pair: failover from a1, down for "} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
 			t.Fatalf("%q is not told, or too early:\n%s", want, text)

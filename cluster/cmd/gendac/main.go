@@ -16,7 +16,7 @@
 //	gendac switchover pair                       make the standby of group pair take over
 //	gendac block a1 --reason upgrade             move everything away from a1; unblock, pause, move, restart, halt and more
 //	gendac wishes                                what has been asked, by whom and why
-//	gendac history                               what has moved units, and for how long they stood still
+//	gendac history                               what has moved units, and their outages
 //	gendac events --follow                       what happens, with reasons and outages
 //	gendac audit                                 who has given orders, and what came of them
 //	gendac apply -f cluster.yaml                 change the specification of the running cluster

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -61,15 +62,15 @@ func askMembers(ctx context.Context, c admin.Client) (members, error) {
 	if err != nil {
 		return members{}, err
 	}
-	wishes, err := c.Controls().Wishes(ctx)
-	return members{o.Status, membersOf(o, wishes)}, err
+	all, err := c.Controls().Wishes(ctx)
+	return members{o.Status, membersOf(o, all)}, err
 }
 
-func membersOf(o admin.Overview, wishes []model.Wish) []memberJSON {
+func membersOf(o admin.Overview, known []model.Wish) []memberJSON {
 	all := make([]memberJSON, len(o.Status.Members))
 	for i, m := range o.Status.Members {
 		all[i] = memberJSON{Member: m, Leads: m.Name == o.Status.Leader, Active: o.Members[i].Active, Standby: o.Members[i].Standby}
-		for _, w := range wishes {
+		for _, w := range known {
 			if w.Member == m.Name && w.Holds() {
 				all[i].Wishes = append(all[i].Wishes, w)
 			}
@@ -96,13 +97,13 @@ func printMembers(out io.Writer, f form, asked string, all []memberJSON) error {
 		} else if m.Name == asked {
 			link = "-"
 		}
-		var wishes []string
+		var asked []string
 		for _, w := range m.Wishes {
-			wishes = append(wishes, fmt.Sprintf("%v (%d)", w.What, w.ID))
+			asked = append(asked, fmt.Sprintf("%s (%d)", w.What.Command(), w.ID))
 		}
 		cells := []string{
-			m.Name, was(m.State, m.Last), clock(m.Since), part(m.Member, leader), fmt.Sprint(m.Active), fmt.Sprint(m.Standby), orDash(m.Program),
-			orDash(strings.Join(wishes, ", ")),
+			m.Name, was(wishes.MemberState(m.Member, m.Wishes), m.Last), clock(m.Since), part(m.Member, leader), fmt.Sprint(m.Active), fmt.Sprint(m.Standby), orDash(m.Program),
+			orDash(strings.Join(asked, ", ")),
 		}
 		if described {
 			cells = append(cells, shownOrDash(m.Type), shownOrDash(m.Labels))

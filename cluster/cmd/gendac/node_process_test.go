@@ -201,12 +201,12 @@ func TestAProcessIsStartedFailedOverHandedOverAndStopped(t *testing.T) {
 
 	s.ready(t, "a1", "b1", "w1")
 	status, stdout, stderr := s.ask(t, "w1", "switchover", "pair")
-	if status != exitOK || !strings.HasPrefix(stdout, "pair: a1 is active, takeover(b1), epoch ") {
+	if status != exitOK || !strings.HasPrefix(stdout, "pair: a1 is active, takeover from b1, epoch ") {
 		t.Fatalf("switchover: %d %q %q", status, stdout, stderr)
 	}
 	s.await(t, "w1", "a1 active, takeover(b1)", pair("a1", "b1", "takeover(b1)"))
 	status, stdout, _ = s.ask(t, "w1", "status")
-	if status != exitOK || !strings.Contains(stdout, "pair/daemon") || !strings.Contains(stdout, "takeover(b1)") {
+	if status != exitOK || !strings.Contains(stdout, "pair/daemon") || !strings.Contains(stdout, "takeover from b1") {
 		t.Errorf("status: %d\n%s", status, stdout)
 	}
 	view := filepath.Join(t.TempDir(), "view.json")

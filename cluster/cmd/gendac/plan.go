@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -24,14 +25,15 @@ func planCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan --if EVENT [-f FILE]",
 		Short: "Predict the effect of a failure or a change",
-		Long: `plan says where units would go, and which alarms would be left, if something happened now. An EVENT is one of
+		Long: `plan says which units would move or stop, what would be refused, and which alarms would be left, if something happened now. An
+EVENT is one of
 
   down MEMBER    its machine or its network is lost; LABEL=VALUE stands for all members with that label
-  kill MEMBER    its process is killed
+  kill MEMBER    its process is killed, and its guard, if it has one, tells the others
   or what can be asked of the cluster: "block MEMBER", "move UNIT MEMBER", "halt UNIT" and so on
 
 Several events happen at once. FILE is a specification that is applied. The times do not include the stops and starts of the applications
-themselves: "gendac history" has these.`,
+themselves: "gendac history" has these. A forecast runs no fence command.`,
 		Example: "  gendac plan --if \"down m2\"\n  gendac plan --if \"down m2\" --if \"block m3\" -f new.yaml\n" +
 			"  gendac status --save monday.json && gendac plan --saved monday.json --if \"down m2\"",
 		Args: noArgs,
@@ -102,6 +104,10 @@ func dryRunFlag(cmd *cobra.Command, dry *bool) {
 	cmd.Flags().BoolVar(dry, "dry-run", false, "say what would happen, as \"gendac plan\" does, and change nothing")
 }
 
+func expectFlag(cmd *cobra.Command, expect *string) {
+	cmd.Flags().StringVar(expect, "expect", "", "do it once, and only if the forecast of --dry-run that printed this value still holds")
+}
+
 // dryRun says what would happen if somebody asked for something.
 func dryRun(cmd *cobra.Command, addr string, f form, w model.Wish) error {
 	w.By = whoAsks()
@@ -110,7 +116,11 @@ func dryRun(cmd *cobra.Command, addr string, f form, w model.Wish) error {
 		return failed(cmd, err)
 	}
 	return whole(f, func(out io.Writer, o admin.Outlook) error {
-		return printOutlook(out, o, len(o.Moved) == 0) // what is stopped does not move
+		err := printOutlook(out, o, len(o.Moved) == 0) // what is stopped does not move
+		if o.Basis != "" && len(o.Refused) == 0 {
+			fmt.Fprintf(out, "to do just this: --expect %s\n", o.Basis)
+		}
+		return err
 	})(cmd.OutOrStdout(), o)
 }
 
@@ -119,13 +129,21 @@ func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
 		_, err := fmt.Fprintf(out, "everything stops, and nothing fails over: %s\n", why)
 		return err
 	}
-	if len(o.Moved) == 0 {
-		fmt.Fprintln(out, "no unit moves")
-	} else {
+	news := slices.Concat(o.Refused, o.Waiting)
+	if stops := o.Stops(); stops != "" {
+		news = append(news, stops)
+	}
+	if len(news)+len(o.Moved) == 0 {
+		news = []string{"no unit moves or stops"}
+	}
+	for _, line := range news {
+		fmt.Fprintln(out, line)
+	}
+	if len(o.Moved) > 0 {
 		t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(t, "UNIT\tFROM\tTO\tKIND\tSTANDS STILL\tCAUSE")
+		fmt.Fprintln(t, "UNIT\tFROM\tTO\tKIND\tOUTAGE\tCAUSE")
 		for _, m := range o.Moved[:min(mostMoves, len(o.Moved))] {
-			fmt.Fprintf(t, "%v\t%s\t%s\t%v\t%s\t%s\n", m.Unit, m.From.Name, m.To.Name, m.Kind, short(m.Lasted), m.Cause)
+			fmt.Fprintf(t, "%v\t%s\t%s\t%s\t%s\t%s\n", m.Unit, m.From.Name, m.To.Name, kindOfMove(m.Kind.String()), short(m.Lasted), m.Cause)
 		}
 		if err := t.Flush(); err != nil {
 			return err
@@ -136,7 +154,7 @@ func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
 	}
 	if steps {
 		for _, s := range o.Steps {
-			fmt.Fprintf(out, "then: %v\n", s)
+			fmt.Fprintf(out, "then: %s\n", wishes.Spelled(s.String()))
 		}
 		if o.MoreSteps > 0 {
 			fmt.Fprintf(out, "then: %s\n", plural.Of(o.MoreSteps, "more step"))

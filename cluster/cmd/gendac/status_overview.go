@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/internal/plural"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 const (
@@ -51,12 +53,17 @@ func (f *statusFlags) selection() admin.Selection {
 // An overview is what the member answers, with the latest move of each unit that is listed.
 type overview struct {
 	admin.Overview
-	moved map[string]*admin.UnitMove
+	moved  map[string]*admin.UnitMove
+	wishes []model.Wish
 }
 
 func (f *statusFlags) ask(ctx context.Context, c admin.Client) (o overview, err error) {
-	if o.Overview, err = c.Overview(ctx, f.selection()); err != nil || !o.Listed || o.Units == 0 || f.form.data() {
+	if o.Overview, err = c.Overview(ctx, f.selection()); err != nil || f.form.data() {
 		return o, err
+	}
+	o.wishes = knownWishes(ctx, c)
+	if !o.Listed || o.Units == 0 {
+		return o, nil
 	}
 	o.moved = map[string]*admin.UnitMove{}
 	for u, err := range c.Units(ctx, f.what) {
@@ -66,6 +73,15 @@ func (f *statusFlags) ask(ctx context.Context, c admin.Client) (o overview, err 
 		o.moved[u.Name] = u.Moved
 	}
 	return o, nil
+}
+
+// knownWishes returns the wishes, or none if the member does not tell them: a listing is worth more than what they add to it.
+func knownWishes(ctx context.Context, c admin.Client) []model.Wish {
+	all, err := c.Controls().Wishes(ctx)
+	if err != nil {
+		return nil
+	}
+	return all
 }
 
 // statusJSON is a status as programs get it. It has the same fields however many units there are, and not the units themselves.
@@ -92,7 +108,7 @@ func (f *statusFlags) print(w io.Writer, o overview) error {
 		}
 		return printAlarms(w, o.Alarms)
 	case f.summary, !o.Listed:
-		return printOverview(w, o.Overview)
+		return printOverview(w, o)
 	default:
 		return printStatus(w, o)
 	}
@@ -119,7 +135,7 @@ func printAlarms(w io.Writer, alarms []admin.Alarm) error {
 }
 
 // printOverview prints as many lines as there are members, and a few more.
-func printOverview(w io.Writer, o admin.Overview) error {
+func printOverview(w io.Writer, o overview) error {
 	printHead(w, o.Status)
 	phases := make([]string, len(o.Phases))
 	for i, c := range o.Phases {
@@ -139,7 +155,7 @@ func printOverview(w io.Writer, o admin.Overview) error {
 	fmt.Fprintln(t, "\nMEMBER\tSTATE\tPART\tACTIVE\tSTANDBY")
 	for i, l := range o.Members {
 		m := o.Status.Members[i]
-		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", l.Member, was(m.State, m.Last), part(m, o.Status.Leader), l.Active, l.Standby)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", l.Member, was(wishes.MemberState(m, o.wishes), m.Last), part(m, o.Status.Leader), l.Active, l.Standby)
 	}
 	if err := t.Flush(); err != nil || o.Units == 0 {
 		return err

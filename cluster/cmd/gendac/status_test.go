@@ -170,9 +170,9 @@ a1      127.0.0.1:7101  up       voter           -           255
 b1      127.0.0.1:7102  suspect  voter           12 (probe)  -
 w1      127.0.0.1:7103  up       leader,witness  40          1
 
-GROUP  ACTIVE  STANDBY  EPOCH  START         PHASE   SINCE                STOOD STILL
-pair   a1      b1       2      failover(b1)  steady  2026-01-02 03:04:05  7ms, 2026-01-02 03:04:05 (failover)
-solo   -       -        0      -             -       -                    -
+GROUP  ACTIVE  STANDBY  EPOCH  START             PHASE   SINCE                LAST OUTAGE
+pair   a1      b1       2      failover from b1  steady  2026-01-02 03:04:05  7ms, 2026-01-02 03:04:05 (failover)
+solo   -       -        0      -                 -       -                    -
 
 INSTANCE     a1      b1              w1
 pair/daemon  active  standby failed  -
@@ -204,7 +204,7 @@ MEMBER  ADDRESS  STATE             PART   LOG  INCARNATION
 a1      -        up                voter  -    -
 b1      -        unknown (was up)  voter  -    -
 
-GROUP  ACTIVE  STANDBY  EPOCH  START   PHASE    SINCE  STOOD STILL
+GROUP  ACTIVE  STANDBY  EPOCH  START   PHASE    SINCE  LAST OUTAGE
 pair   a1      b1       2      normal  unknown  -      -
 
 INSTANCE     a1    b1
@@ -225,7 +225,7 @@ pair/daemon on a1: lease lost
 func TestSwitchoverWaitsUntilTheOtherOneActs(t *testing.T) {
 	addr := serve(t, &window{status: demo, asked: 3})
 	status, stdout, stderr := gendac(t, "switchover", "pair", "--admin", addr)
-	want := "pair: b1 is active, takeover(a1), epoch 3\n"
+	want := "pair: b1 is active, takeover from a1, epoch 3\n"
 	if status != exitOK || stderr != "" || stdout != want {
 		t.Errorf("got %d %q %q, want 0 %q", status, stdout, stderr, want)
 	}

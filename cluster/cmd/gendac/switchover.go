@@ -18,7 +18,7 @@ import (
 const pollStatus = 50 * time.Millisecond
 
 func switchoverCommand() *cobra.Command {
-	var addr, reason, to string
+	var addr, reason, to, expect string
 	var wait time.Duration
 	var dry bool
 	var f form
@@ -38,13 +38,13 @@ is lost, the command fails and says what happened. With --to it does what "genda
 			if err := checkAdmin(cmd, addr); err != nil {
 				return err
 			}
-			if to != "" || dry {
+			if to != "" || expect != "" || dry {
 				v := verb{use: "switchover UNIT MEMBER", what: model.Move}
 				w, err := v.wish(slices.DeleteFunc([]string{args[0], to}, func(arg string) bool { return arg == "" }))
 				if err != nil {
 					return usage("switchover: %w", err)
 				}
-				return v.run(cmd, wishFlags{addr: addr, reason: reason, wait: wait, dry: dry, form: f}, w)
+				return v.run(cmd, wishFlags{addr: addr, reason: reason, wait: wait, dry: dry, expect: expect, form: f}, w)
 			}
 			now, err := switchover(cmd.Context(), order(addr, reason), args[0], wait)
 			switch {
@@ -62,6 +62,7 @@ is lost, the command fails and says what happened. With --to it does what "genda
 	auditReasonFlag(cmd, &reason)
 	formFlags(cmd, &f)
 	dryRunFlag(cmd, &dry)
+	expectFlag(cmd, &expect)
 	cmd.Flags().StringVar(&to, "to", "", "member that takes over; without it the first standby")
 	cmd.Flags().DurationVar(&wait, "wait", time.Minute, "how long to wait for the other member to act; 0s: do not")
 	return cmd
@@ -80,7 +81,7 @@ func (s switchedJSON) String() string {
 	if !s.Done {
 		return s.Group + ": ordered"
 	}
-	return fmt.Sprintf("%s: %s is active, %s, epoch %d", s.Group, s.Active, s.Start, s.Epoch)
+	return fmt.Sprintf("%s: %s is active, %s, epoch %d", s.Group, s.Active, wishes.Spelled(s.Start), s.Epoch)
 }
 
 // switchover orders one and follows it for as long as wait.

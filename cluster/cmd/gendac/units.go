@@ -10,7 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 )
 
 func unitsCommand() *cobra.Command {
@@ -48,7 +50,7 @@ func selectionFlags(cmd *cobra.Command, what *admin.Selection) {
 
 func printUnits(ctx context.Context, c admin.Client, what admin.Selection, out io.Writer, f form) error {
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	listed := 0
+	listed, known := 0, knownWishes(ctx, c)
 	for u, err := range c.Units(ctx, what) {
 		switch {
 		case err != nil:
@@ -60,12 +62,12 @@ func printUnits(ctx context.Context, c admin.Client, what admin.Selection, out i
 			}
 			continue
 		case listed == 0:
-			columns(t, f, []string{"UNIT", "ACTIVE", "STANDBY", "STATE", "SINCE"}, "EPOCH", "START", "BEHIND", "STOOD STILL", "ERROR")
+			columns(t, f, []string{"UNIT", "ACTIVE", "STANDBY", "STATE", "SINCE"}, "EPOCH", "START", "BEHIND", "LAST OUTAGE", "ERROR")
 		}
 		listed++
 		columns(t, f, []string{
-			u.Name, was(orDash(u.Active), u.Lost), orDash(strings.Join(u.Standby, ",")), orDash(u.Phase), clock(u.ActiveSince),
-		}, fmt.Sprint(u.Epoch), orDash(u.Start), behind(u), stoodStill(u.Moved), failures(u))
+			u.Name, was(orDash(u.Active), u.Lost), orDash(strings.Join(u.Standby, ",")), orDash(wishes.UnitState(u.Group, known)), clock(u.ActiveSince),
+		}, fmt.Sprint(u.Epoch), orDash(wishes.Spelled(u.Start)), behind(u), lastOutage(u.Moved), failures(u))
 	}
 	if listed == 0 && !f.data() {
 		fmt.Fprintln(t, "no such units")
@@ -85,11 +87,19 @@ func behind(u admin.Unit) string {
 	return (time.Duration(most) * time.Millisecond).String()
 }
 
-func stoodStill(m *admin.UnitMove) string {
+func lastOutage(m *admin.UnitMove) string {
 	if m == nil {
 		return "-"
 	}
-	return fmt.Sprintf("%v, %s (%s)", time.Duration(m.Outage)*time.Millisecond, clock(m.At), m.Kind)
+	return fmt.Sprintf("%v, %s (%s)", time.Duration(m.Outage)*time.Millisecond, clock(m.At), kindOfMove(m.Kind))
+}
+
+// kindOfMove names a move by the kind of its start. A normal start after a move is on the same member.
+func kindOfMove(start string) string {
+	if start == app.Normal.String() {
+		return "restart"
+	}
+	return start
 }
 
 func failures(u admin.Unit) string {

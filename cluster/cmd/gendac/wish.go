@@ -113,6 +113,7 @@ type wishFlags struct {
 	wait         time.Duration
 	dry, force   bool
 	member       string
+	expect       string
 	form         form
 }
 
@@ -156,6 +157,7 @@ func (v verb) command() *cobra.Command {
 	cmd.Flags().StringVar(&f.reason, "reason", "", "reason to record with the wish")
 	cmd.Flags().DurationVar(&f.wait, "wait", time.Minute, "how long to wait until it is done; 0s: do not")
 	dryRunFlag(cmd, &f.dry)
+	expectFlag(cmd, &f.expect)
 	if v.what == model.Drain {
 		cmd.Flags().DurationVar(&f.until, "deadline", 0, "how long it may take; 0s: as long as it takes")
 	} else if v.what.Stands() {
@@ -202,7 +204,7 @@ func (v verb) run(cmd *cobra.Command, f wishFlags, w model.Wish) error {
 	if v.back {
 		w, err = takeBack(cmd.Context(), controls, w)
 	} else {
-		w.By, w.Why = whoAsks(), f.reason
+		w.By, w.Why, w.Expect = whoAsks(), f.reason, f.expect
 		if f.until > 0 {
 			w.Until = time.Now().Add(f.until)
 		}

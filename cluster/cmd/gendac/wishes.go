@@ -49,7 +49,7 @@ func printWishes(out io.Writer, wishes []model.Wish) error {
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "WISH\tWHAT\tSTATE\tSINCE\tUNTIL\tBY\tWHY\tREASON")
 	for _, w := range wishes {
-		fmt.Fprintf(t, "%d\t%s\t%v\t%s\t%s\t%s\t%s\t%s\n", w.ID, w.Subject(), w.State, clock(w.At), clock(w.Until), orDash(w.By), orDash(w.Why), orDash(w.Reason))
+		fmt.Fprintf(t, "%d\t%s\t%v\t%s\t%s\t%s\t%s\t%s\n", w.ID, w.Subject(), w.Status(), clock(w.At), clock(w.Until), orDash(w.By), orDash(w.Why), orDash(w.Reason))
 	}
 	return t.Flush()
 }
@@ -85,7 +85,8 @@ func historyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history [UNIT]",
 		Short: "Show recent failovers and moves, with their outages",
-		Long: `history lists the latest failovers, moves and restarts, with their time, former member, reason, number of units and outage.
+		Long: `history lists the latest failovers, moves and restarts, and the times without a majority. An outage lasts from the last
+moment at which a unit is known to have served until it runs again. For several units, OUTAGE is the longest.
 UNIT is a group or one of its copies. An event with many units names only the first.`,
 		Example: "  gendac history\n  gendac history billing/3",
 		Args:    named("UNIT", cobra.MaximumNArgs(1)),
@@ -121,9 +122,9 @@ func printHistory(out io.Writer, events []model.Event) error {
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "WHEN\tKIND\tFROM\tUNITS\tMEDIAN\tLONGEST\tCAUSE")
+	fmt.Fprintln(t, "WHEN\tWHAT\tUNITS\tOUTAGE\tMEDIAN\tCAUSE")
 	for _, e := range events {
-		fmt.Fprintf(t, "%s\t%v\t%s\t%s\t%s\t%s\t%s\n", clock(e.At), e.Kind, orDash(e.From.Name), unitsOf(e), short(e.Median), short(e.Longest), orDash(e.Cause))
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", clock(e.At), e.What(), orDash(unitsOf(e)), short(e.Longest), short(e.Median), orDash(e.Cause))
 	}
 	return t.Flush()
 }

@@ -47,24 +47,13 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	case was.Number == 0:
 		return applied, fmt.Errorf("%w: the cluster has no specification yet", admin.ErrNoLeader)
 	case o.Expect != 0 && o.Expect != was.Number:
-		return applied, fmt.Errorf("%w: %v, and the change was made from version %d", admin.ErrOtherVersion, was, o.Expect)
+		return applied, fmt.Errorf("%w: %v, and the change was made from version %d. Nothing was applied: make your change again in the output of gendac spec show",
+			admin.ErrOtherVersion, was, o.Expect)
 	}
 	if applied.Changes = changes(was.Spec, s); len(applied.Changes) == 0 {
 		return applied, nil
 	}
-	if err := s.CheckNew(was.Spec); err != nil {
-		return applied, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
-	}
-	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, s)...); err != nil {
-		return applied, err
-	}
-	if err := checkAdmitted(was.Spec, next.Spec); err != nil {
-		return applied, err
-	}
-	if err := checkRemoval(ctx, c.node.Status, c.node.Groups, was.Spec, next.Spec); err != nil {
-		return applied, err
-	}
-	if err := checkElection(ctx, c.node.group, was.Spec.Timing.Election, s.Timing.Election); err != nil {
+	if err := c.checkVersion(ctx, was, next); err != nil {
 		return applied, err
 	}
 	c.node.forecaster().foretell(&applied, next)
@@ -85,6 +74,24 @@ func (c Control) Apply(ctx context.Context, s *spec.Spec, o admin.ApplyOptions) 
 	}
 	applied.Version = version
 	return applied, nil
+}
+
+// checkVersion says why the members, as they are now, could not run by the next version.
+func (c Control) checkVersion(ctx context.Context, was, next *store.Specification) error {
+	declared := next.Spec.Declared()
+	if err := declared.CheckNew(was.Spec); err != nil {
+		return fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
+	}
+	if err := feature.Require(ctx, c.node.records, feature.OfChange(was.Spec, declared)...); err != nil {
+		return err
+	}
+	if err := checkAdmitted(was.Spec, next.Spec); err != nil {
+		return err
+	}
+	if err := checkRemoval(ctx, c.node.Status, c.node.Groups, was.Spec, next.Spec); err != nil {
+		return err
+	}
+	return checkElection(ctx, c.node.group, was.Spec.Timing.Election, declared.Timing.Election)
 }
 
 // changes are the differences that spec.Compare finds, or else another order of the groups: they are planned in that order.

@@ -39,6 +39,9 @@ func (c Control) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
 	if err := feature.Require(ctx, c.node.records, feature.OfWish(w)...); err != nil {
 		return w, err
 	}
+	if w.Expect != "" {
+		return c.askAsForeseen(ctx, w)
+	}
 	w, err := store.Ask(ctx, c.node.dict, w)
 	return w, OrderError(err)
 }

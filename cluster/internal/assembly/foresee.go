@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,10 +12,12 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
+	"github.com/gendac/gendac/cluster/internal/control/feature"
 	"github.com/gendac/gendac/cluster/internal/control/leader"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/placement"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -28,15 +31,59 @@ func (c Control) Foresee(ctx context.Context, what admin.Supposition) (admin.Out
 	if err != nil {
 		return admin.Outlook{}, err
 	}
+	var refused []string
+	if !what.Survival {
+		suppose, refused = c.withoutRefused(ctx, suppose)
+	}
 	f := c.node.forecaster()
 	if what.Survival || len(suppose.Lost)+len(suppose.Killed) > 0 {
 		f.groups = c.node.Groups.Survey(ctx)
 	}
-	return f.answer(ctx, suppose, what.Survival), nil
+	seen := f.answer(ctx, suppose, what.Survival)
+	if len(refused) > 0 {
+		seen.Refused, seen.Basis = append(refused, seen.Refused...), ""
+	}
+	return seen, nil
 }
 
-func outlook(seen planner.Outlook) admin.Outlook {
-	return admin.Outlook{Steps: seen.Steps, Moved: seen.Moved, Alarms: seen.Alarms, Rest: seen.Rest}
+// withoutRefused leaves out the wishes and the specification that this member would not store, and says why.
+func (c Control) withoutRefused(ctx context.Context, what leader.Supposition) (_ leader.Supposition, refused []string) {
+	what.Wishes = slices.DeleteFunc(what.Wishes, func(w model.Wish) bool {
+		err := feature.Require(ctx, c.node.records, feature.OfWish(w)...)
+		if err != nil {
+			refused = append(refused, refusal(w.Subject(), err.Error()))
+		}
+		return err != nil
+	})
+	was := c.node.Specification()
+	if next := what.Specification; next != nil && next.Digest != was.Digest {
+		err := c.checkVersion(ctx, was, next)
+		if err == nil {
+			err = checkChange(was, next, c.node.records.View(), admin.ApplyOptions{StopRemoved: true}) // the outlook names what stops
+		}
+		if err != nil {
+			refused = append(refused, refusal("the specification", strings.TrimPrefix(err.Error(), "admin: ")))
+		}
+		if err != nil && !errors.Is(err, admin.ErrNoProgram) { // a flag overrules that refusal
+			what.Specification = nil
+		}
+	}
+	return what, refused
+}
+
+func refusal(subject, why string) string { return subject + " is refused, because " + why }
+
+// outcomesOf returns the supposed wishes as they are at the end of their forecast.
+func outcomesOf(what leader.Supposition, seen planner.Outlook) []model.Wish {
+	outcomes := slices.Clone(what.Wishes)
+	for i := range outcomes {
+		for _, w := range seen.Wishes {
+			if w.ID == what.SupposedID(i) {
+				outcomes[i] = w
+			}
+		}
+	}
+	return outcomes
 }
 
 // supposition is what the planner is told of what may happen.
@@ -121,9 +168,20 @@ func (f *forecaster) answer(ctx context.Context, what leader.Supposition, surviv
 	if survival {
 		return admin.Outlook{Rest: true, Survival: f.survival(ctx, what.Specification)}
 	}
-	seen := outlook(f.foresee(what))
-	seen.Alarms = append(seen.Alarms, f.groups.Foresee(slices.Concat(what.Lost, what.Killed))...)
-	return seen
+	seen, gone := f.foresee(what), slices.Concat(what.Lost, what.Killed)
+	o := admin.Outlook{Steps: seen.Steps, Moved: seen.Moved, Stopped: seen.Stopped, Alarms: append(seen.Alarms, f.groups.Foresee(gone)...), Rest: seen.Rest}
+	outcomes := outcomesOf(what, seen)
+	for i, w := range outcomes {
+		if w.State == model.Refused {
+			o.Refused = append(o.Refused, refusal(what.Wishes[i].Subject(), w.Reason))
+		} else if w.State == model.Open && w.Reason != "" {
+			o.Waiting = append(o.Waiting, what.Wishes[i].Subject()+" waits, because "+w.Reason)
+		}
+	}
+	if len(outcomes) == 1 && len(gone) == 0 && what.Specification == nil {
+		o.Basis = basisOf(f.records.Wishes, outcomes[0], seen).String()
+	}
+	return o
 }
 
 // foresee says what becomes of the cluster, from what this member knows.

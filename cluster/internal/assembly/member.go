@@ -171,6 +171,7 @@ func (n *Member) newGroup() error {
 	cfg.BootstrapAfter = n.start(true).Listen()
 	n.electorate(&cfg)
 	n.cfg.Hooks.Group(&cfg)
+	cfg.Renewed = n.watchLapses(cfg.Renewed)
 	group, err := n.hub.Group(ClusterGroup, cfg)
 	if err != nil {
 		return err

@@ -66,6 +66,8 @@ type Config struct {
 	Preflight Preflight
 	// GuardDir is where Process keeps the guards of commands; zero if that is not known.
 	GuardDir record.GuardDir
+	// Unguarded is true if the member has no guard.
+	Unguarded bool
 	// Revision is set if the process has a revision, and so is unproven until it is told Proven. For each specification of the cluster,
 	// it returns the one by which applications start here. It must not block.
 	Revision func(*store.Specification) *store.Specification
@@ -94,7 +96,7 @@ type Stop struct {
 	Drain time.Duration
 }
 
-// Props spawns the agent. It takes LeaseEnded, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
+// Props spawns the agent. It takes LeaseEnded, Lapsed, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
 // no instance runs any more, heard or not, or with ErrNotStopped, which names those that may.
 func (cfg Config) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*agent, event, effect] {
@@ -113,7 +115,7 @@ func (cfg Config) Props() *actor.Props {
 		state.fileIn = cfg.FileIn
 		state.preflights = cfg.Preflight != nil
 		state.program = record.NewProgram(cfg.Apps, cfg.Process != nil)
-		state.program.GuardDir = cfg.GuardDir
+		state.program.GuardDir, state.program.Unguarded = cfg.GuardDir, cfg.Unguarded
 		state.hasRevision = cfg.Revision != nil
 		state.program.Unproven = state.hasRevision
 		return process.Machine[*agent, event, effect]{

@@ -40,6 +40,7 @@ type agent struct {
 	// fileIn is Config.FileIn.
 	fileIn            func(*store.Specification) string
 	formerEnd         crashloop.End   // see store.MemberRecord.FormerEnd
+	lapse             store.Lapse     // the latest
 	joinedAt          uint64          // see store.MemberRecord.JoinedAt; zero until the member has caught up
 	program           *record.Program // of this member
 	self              model.Member
@@ -151,6 +152,8 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.probed(ev)
 	case inspected:
 		a.takeFindings(ev)
+	case Lapsed:
+		a.lapse, a.news = store.Lapse(ev), a.spec != nil
 	case Proven:
 		a.takeProof(ev)
 	case probeDue:

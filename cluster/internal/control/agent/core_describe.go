@@ -9,10 +9,15 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
+// Lapsed tells the agent that its member has a lease again, after the former one had run out.
+type Lapsed store.Lapse
+
+func (Lapsed) event() {}
+
 // describe says of this member by which specification it runs.
 func (a *agent) describe() {
 	a.news = false
-	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program, FormerEnd: a.formerEnd}
+	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program, FormerEnd: a.formerEnd, Lapse: a.lapse}
 	if a.file != nil {
 		record.File, record.JoinedAt = *a.file, cmp.Or(a.joinedAt, a.spec.Number)
 	}

@@ -60,6 +60,8 @@ type leader struct {
 
 	self     model.Member // who leads, while this member does
 	episodes map[cause]*episode
+	ended    []model.Event // complete events that wait to be written
+	outages  outages
 	latest   uint64 // event that the dictionary has
 
 	erased  uint64 // the highest epoch that the dictionary knows of orders which were erased
@@ -84,7 +86,7 @@ func newLeader(own *store.Specification) *leader {
 		plan: planner.New(own.Spec, own.Units), spec: own, contact: map[model.Member]time.Time{}, orders: map[model.Unit]store.Order{}, said: map[model.Member]store.MemberRecord{},
 		heard: map[model.Member]bool{}, queue: newQueue(), refused: map[string]refusal{}, parked: map[model.Unit]*change{},
 		episodes: map[cause]*episode{}, wishes: map[uint64]store.Wish{}, told: map[uint64]model.Wish{}, fences: map[planner.Fence]*fencing{},
-		groupFences: map[string]bool{}, leaving: map[model.Member]bool{},
+		groupFences: map[string]bool{}, leaving: map[model.Member]bool{}, outages: newOutages(),
 	}
 }
 
@@ -98,6 +100,7 @@ func step(l *leader, ev event) (*leader, []effect) {
 		l.roll = rollCall{until: ev.now.Add(l.spec.Spec.Timing.Election.Std()), answered: map[model.Member]bool{}}
 	}
 	l.self, l.listedAfter = ev.leader, ev.listedAfter
+	l.timeOutages(&ev)
 	if what, is := ev.what.(fenced); is {
 		l.fenced(what)
 	}
@@ -334,6 +337,7 @@ func (l *leader) stepAside() {
 	l.paused, l.wake = time.Time{}, time.Time{}
 	l.pace = pace{}
 	clear(l.episodes)
+	l.ended = nil
 	for f := range l.fences {
 		l.dropFence(f, "its term is over")
 	}

@@ -16,6 +16,7 @@ type event struct {
 	now     time.Time // with its monotonic reading
 	term    uint64    // in which this member leads; zero: it does not
 	leader  model.Member
+	follows bool // another member leads
 	facts   planner.Facts
 	changes store.Changes // since the event before
 	what    any           // written, woken, fenced, or nil
@@ -49,7 +50,7 @@ type (
 // lease that it speaks of had ended, and what is granted later begins another term. With the two readings the other way round, a
 // caller that is held up between them takes a lease for ended that was renewed meanwhile.
 func lookAt(now time.Time, view genleader.View, changes store.Changes) event {
-	ev := event{now: now, changes: changes, facts: planner.Facts{UnknownSafeAt: view.ForeignSafeAt}}
+	ev := event{now: now, changes: changes, follows: view.Phase == genleader.Following && view.Leader.Name != "", facts: planner.Facts{UnknownSafeAt: view.ForeignSafeAt}}
 	if view.Phase == genleader.Leading {
 		ev.term, ev.leader = view.Term, model.Member(view.Leader)
 	}

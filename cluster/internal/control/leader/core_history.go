@@ -1,6 +1,8 @@
 package leader
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -26,38 +28,59 @@ type cause struct {
 // An episode is an event whose units are still coming.
 type episode struct {
 	model.Event
-	lasted []time.Duration
+	lasted map[model.Unit]time.Duration
 	latest time.Time
 }
 
-// remember adds units that run again to the events that they belong to.
+// remember adds units that run again to the events that they belong to. A unit that moves a second time begins another event.
 func (l *leader) remember(moved []model.Moved, now time.Time) {
-	for _, o := range moved {
-		of := cause{o.From, o.Kind}
+	for i := range moved {
+		m := &moved[i]
+		l.outages.complete(m, l.spec.Spec.Timing.StartAfter.Std(), now)
+		of := cause{m.From, m.Kind}
+		if e := l.episodes[of]; e != nil {
+			if _, isRepeated := e.lasted[m.Unit]; isRepeated {
+				l.endEpisodes(func(other *episode) bool { return !other.At.After(e.latest) })
+			}
+		}
 		e := l.episodes[of]
 		if e == nil {
-			e = &episode{Event: model.Event{At: now.Round(0).UTC(), Term: l.term, From: o.From, Kind: o.Kind, Cause: record.OneLine(o.Cause)}}
+			event := model.Event{At: now.Round(0).UTC(), Term: l.term, From: m.From, Kind: m.Kind, Cause: record.OneLine(m.Cause)}
+			e = &episode{Event: event, lasted: map[model.Unit]time.Duration{}}
 			l.episodes[of] = e
 		}
-		if e.lasted, e.latest = append(e.lasted, o.Lasted), now; len(e.Units) < maxUnits {
-			e.Units = append(e.Units, o.Unit)
+		e.lasted[m.Unit], e.latest = m.Lasted, now
+		if len(e.Units) < maxUnits {
+			e.Units = append(e.Units, m.Unit)
 		}
 	}
+}
+
+// endEpisodes makes events of some episodes, in the order of their beginning.
+func (l *leader) endEpisodes(isOver func(*episode) bool) {
+	waiting := len(l.ended)
+	for of, e := range l.episodes {
+		if !isOver(e) {
+			continue
+		}
+		delete(l.episodes, of)
+		lasted := slices.Sorted(maps.Values(e.lasted))
+		e.Count, e.Median, e.Longest = len(lasted), lasted[len(lasted)/2], lasted[len(lasted)-1]
+		l.ended = append(l.ended, e.Event)
+	}
+	slices.SortFunc(l.ended[waiting:], func(a, b model.Event) int { return cmp.Or(a.At.Compare(b.At), a.From.Compare(b.From)) })
+	l.ended = l.ended[max(0, len(l.ended)-store.MaxEvents):]
 }
 
 // recount adds the events to a batch to which no unit has come for a while. History is kept as far as it can be stored: an event
 // that the dictionary refuses is lost.
 func (l *leader) recount(b *batch, now time.Time) {
-	for of, e := range l.episodes {
-		if now.Sub(e.latest) < gather || len(b.records) == store.MaxRecords {
-			continue
-		}
-		delete(l.episodes, of)
-		slices.Sort(e.lasted)
+	l.endEpisodes(func(e *episode) bool { return now.Sub(e.latest) >= gather })
+	for ; len(l.ended) > 0 && len(b.records) < store.MaxRecords; l.ended = l.ended[1:] {
+		e := l.ended[0]
 		l.latest++
-		e.ID, e.Leader, e.Count = l.latest, l.self, len(e.lasted)
-		e.Median, e.Longest = e.lasted[len(e.lasted)/2], e.lasted[len(e.lasted)-1]
-		b.records = append(b.records, store.EventRecord(e.Event))
+		e.ID, e.Leader = l.latest, l.self
+		b.records = append(b.records, store.EventRecord(e))
 	}
 }
 

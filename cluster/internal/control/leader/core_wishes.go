@@ -9,9 +9,6 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
-// maxEnded is how many wishes are kept that do not hold any more, for people to read.
-const maxEnded = 100
-
 // wished takes what the dictionary has of a wish, unless that is known already.
 func (l *leader) wished(w store.Wish) {
 	if w.Rev <= l.wishes[w.ID].Rev {
@@ -71,7 +68,7 @@ func (l *leader) forgetWishes() (records []store.Record) {
 		}
 	}
 	slices.Sort(ended)
-	for _, id := range ended[:max(0, len(ended)-maxEnded)] {
+	for _, id := range ended[:max(0, len(ended)-store.MaxEndedWishes)] {
 		records = append(records, store.ForgetWish(id))
 	}
 	return records

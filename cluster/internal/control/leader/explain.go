@@ -73,24 +73,48 @@ func Foresee(s *store.Specification, view genleader.View, records store.Changes,
 			now = now.Add(what.Within)
 		}
 	}
-	for i, m := range l.facts.Members {
-		if m.State != model.Up || !slices.Contains(gone, m.Member.Name) {
+	l.suppose(what, now)
+	var unnoticed time.Duration // the leader takes a member for lost when it has been silent for half a lease
+	if len(what.Lost) > 0 && len(what.Killed)+len(what.Wishes) == 0 && what.Within > 0 {
+		unnoticed = l.spec.Spec.Timing.Lease.Std() / 2
+	}
+	seen := l.plan.Foresee(now.Add(unnoticed), what.Within)
+	for i, m := range seen.Moved {
+		if slices.Contains(what.Lost, m.From.Name) {
+			seen.Moved[i].Lasted += unnoticed
+		}
+	}
+	return seen
+}
+
+// SupposedID is the number that Foresee gives to one of the wishes.
+func (s Supposition) SupposedID(i int) uint64 { return math.MaxUint64 - uint64(len(s.Wishes)-i) }
+
+// suppose tells the planner of the losses and the wishes.
+func (l *leader) suppose(what Supposition, now time.Time) {
+	for i := range l.facts.Members {
+		m := &l.facts.Members[i]
+		switch {
+		case m.State != model.Up:
+			continue
+		case slices.Contains(what.Lost, m.Member.Name):
+			m.State = model.Suspect
+		case slices.Contains(what.Killed, m.Member.Name):
+			m.State = model.Dead
+			m.Ended = m.Program == nil || !m.Program.Unguarded // its guard outlives it, and tells the others
+		default:
 			continue
 		}
-		l.facts.Members[i].State, l.facts.Members[i].SafeAt = model.Dead, now.Add(l.spec.Spec.Timing.StartAfter.Std())
-		if slices.Contains(what.Lost, m.Member.Name) {
-			l.facts.Members[i].State = model.Suspect
-		}
+		m.SafeAt = now.Add(l.spec.Spec.Timing.StartAfter.Std())
 	}
 	l.plan.Members(l.facts)
 	for i, w := range what.Wishes {
-		w.ID, w.At = math.MaxUint64-uint64(len(what.Wishes)-i), now
+		w.ID, w.At = what.SupposedID(i), now
 		if w.What != model.Block || w.State != model.Done {
 			w.State = model.Open
 		}
 		l.plan.Wish(w)
 	}
-	return l.plan.Foresee(now, what.Within)
 }
 
 // informed is a leader that knows what a member knows, and has yet to plan.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -38,13 +39,13 @@ func TestEveryMemberExplainsTheSame(t *testing.T) {
 		}
 		ready := model.Elsewhere{Member: "b1", Code: model.ReadyToFollow, Why: "b1 stands by, and takes over when a1 is lost"}
 		nobody := model.Elsewhere{Member: "c1", Code: model.NotCandidate, Why: "c1 is not a candidate"}
-		same(model.Explanation{Unit: pair, Active: "a1", Why: "it was started there: first start", Others: []model.Elsewhere{ready, nobody}})
+		same(model.Explanation{Unit: pair, Active: "a1", Why: "it was started on a1 (first start)", Others: []model.Elsewhere{ready, nobody}})
 
 		c.leader().ask(model.Wish{What: model.Bar, Unit: pair, Member: "a1", By: "ann", Why: "new disk"})
 		c.pass(2 * time.Second)
-		barred := model.Elsewhere{Member: "a1", Code: model.IsBarred, Why: "a1 is barred from it (ann: new disk)", Wish: 1}
+		barred := model.Elsewhere{Member: "a1", Code: model.IsBarred, Why: "a1 is not permitted to run it (ann: new disk)", Wish: 1}
 		same(model.Explanation{
-			Unit: pair, Active: "b1", Why: "it took over from a1: a1 is barred from it (ann: new disk)", Others: []model.Elsewhere{barred, nobody},
+			Unit: pair, Active: "b1", Why: "it took over from a1, because a1 is not permitted to run it (ann: new disk)", Others: []model.Elsewhere{barred, nobody},
 		})
 	})
 }
@@ -73,5 +74,23 @@ func TestOnlyTheLeaderKnowsUntilWhen(t *testing.T) {
 			return
 		}
 		t.Error("nobody has noticed")
+	})
+}
+
+func TestAForecastOfAKillKnowsTheGuard(t *testing.T) {
+	inCluster(t, pairGroup, func(c *cluster) {
+		m := c.members["c1"]
+		s := m.records.Specification()
+		for unguarded, want := range map[bool]time.Duration{false: 0, true: s.Spec.Timing.StartAfter.Std()} {
+			feed := m.records.Feed(store.Everything, func() {})
+			records := feed.Take()
+			feed.Close()
+			program := &record.Program{More: true, Unguarded: unguarded}
+			records.Members = append(records.Members, store.MemberRecord{Member: m.order("pair").Active.Member, Digest: s.Digest, Program: program})
+			seen := Foresee(s, m.group.View(), records, nil, time.Now(), Supposition{Killed: []string{"a1"}, Within: time.Hour})
+			if len(seen.Moved) != 1 || seen.Moved[0].Lasted != want {
+				t.Errorf("unguarded: %v: %+v, want an outage of %v", unguarded, seen.Moved, want)
+			}
+		}
 	})
 }

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
@@ -77,8 +78,16 @@ func (t *turn) whyHere(isOver bool) string {
 	case a.Why == "":
 		return began(a)
 	default:
-		return began(a) + ": " + a.Why
+		return began(a) + reasonOf(a.Why)
 	}
+}
+
+// reasonOf joins the reason of an activation to a sentence. The reasons of a start without a predecessor are no clauses.
+func reasonOf(why string) string {
+	if strings.HasPrefix(why, firstStart) || strings.HasPrefix(why, startAfterStop) {
+		return " (" + why + ")"
+	}
+	return ", because " + why
 }
 
 func began(a *record.Activation) string {
@@ -88,7 +97,7 @@ func began(a *record.Activation) string {
 	case app.Takeover:
 		return "it took over from " + a.From
 	default:
-		return "it was started there"
+		return "it was started on " + a.Member.Name
 	}
 }
 

@@ -11,11 +11,12 @@ import (
 
 // An Outlook is what becomes of the cluster if every member in contact does at once what it is told.
 type Outlook struct {
-	Steps  []model.Step  // in their order
-	Moved  []model.Moved // units that move or start again. How long they stand still does not include their stop and start
-	Alarms []model.Alarm // that are left
-	Wishes []model.Wish  // that have come further
-	Rest   bool          // nothing more happens within the time that was looked ahead
+	Steps   []model.Step  // in their order
+	Moved   []model.Moved // units that move or start again. Their outage does not include their stop and start
+	Stopped []model.Unit  // units that stop, and start nowhere else
+	Alarms  []model.Alarm // that are left
+	Wishes  []model.Wish  // that have come further
+	Rest    bool          // nothing more happens within the time that was looked ahead
 	// Pending are units that are not yet as their order says, at the beginning, that run by a former definition, or that were removed and
 	// are still there.
 	Pending []model.Unit
@@ -35,6 +36,7 @@ func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 			o.Pending = append(o.Pending, u.name)
 		}
 	}
+	before := p.holders()
 	p.assumeTrials(&o)
 	p.pretendFormer()
 	for round := range maxRounds {
@@ -64,8 +66,37 @@ func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 		}
 		now = now.Add(plan.Wake)
 	}
-	o.Alarms = p.everyAlarm()
+	o.Alarms, o.Stopped = p.everyAlarm(), p.stoppedOf(before)
 	return o
+}
+
+// A heldUnit is a unit that some member may act for.
+type heldUnit struct {
+	name   model.Unit
+	isDown bool // its order says that it has no active in contact
+}
+
+func (p *Planner) holders() (all []heldUnit) {
+	for _, u := range p.units {
+		if o := &u.order; (o.Active != nil || o.Previous != nil) && !completed(o, u.rules) {
+			all = append(all, heldUnit{name: u.name, isDown: o.Active == nil || !o.LostAt.IsZero()})
+		}
+	}
+	return all
+}
+
+// stoppedOf returns the units that no longer run. A unit that was down already counts only if it is given up, as by a halt.
+func (p *Planner) stoppedOf(before []heldUnit) (stopped []model.Unit) {
+	for _, was := range before {
+		now := vacant
+		if u := p.named[was.name]; u != nil {
+			now = u.stored(&p.census).phase()
+		}
+		if now == vacant || (now.lacksActive() && !was.isDown) {
+			stopped = append(stopped, was.name)
+		}
+	}
+	return stopped
 }
 
 // pretendFormer reports of each active instance that it goes on by the former definition, if it needs a new start for the present one and has

@@ -10,10 +10,16 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
+// The reasons of an activation that has no predecessor.
+const (
+	firstStart     = "first start"
+	startAfterStop = "start after a full stop"
+)
+
 // succeed gives a unit that nobody holds to the next member, as soon as that is safe and the specification wants it.
 func (t *turn) succeed() wait {
 	t.inheritMember()
-	last, why := t.last(), "first start"
+	last, why := t.last(), firstStart
 	if last != nil {
 		safe, w := t.vacated(last)
 		if w.blocks() {
@@ -27,7 +33,7 @@ func (t *turn) succeed() wait {
 		why = safe
 		t.recordLoss(last)
 	} else if t.order.Epoch > 0 {
-		why = "start after a full stop"
+		why = startAfterStop
 	}
 	retried, w := t.dueRetry()
 	t.choice.Retried = retried

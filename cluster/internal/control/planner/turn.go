@@ -119,6 +119,7 @@ func (t *turn) conclude() {
 	t.await(t.updateClaims())
 	t.forgetFailures()
 	t.erase()
+	t.keepOutage()
 	t.keepStages()
 	t.alarm()
 	t.await(wait{check: t.nextDeadline()})
@@ -233,7 +234,7 @@ func (t *turn) quiesce(next model.Member, why string) wait {
 func (t *turn) activate(member model.Member, last *record.Activation, why string) wait {
 	o := &t.order
 	t.endWaits()
-	t.standsStill(last, why)
+	t.beginOutage(last, why)
 	t.beginTrial(last)
 	if restarts(o) && o.Target == member { // what has completed starts again, too
 		o.Completed = nil
@@ -271,8 +272,8 @@ func (t *turn) activate(member model.Member, last *record.Activation, why string
 	return acted
 }
 
-// standsStill notes since when a unit that was active is not, if it is not known already.
-func (t *turn) standsStill(last *record.Activation, why string) {
+// beginOutage notes since when a unit that was active is not, if it is not known already. The leader adds the time before it noticed.
+func (t *turn) beginOutage(last *record.Activation, why string) {
 	if last == nil || t.out.down != nil {
 		return
 	}
@@ -285,7 +286,18 @@ func (t *turn) standsStill(last *record.Activation, why string) {
 	t.out.down, t.out.downSince = &model.Moved{Unit: t.name, From: last.Member, Cause: cmp.Or(t.order.Cause, why)}, t.clock.Add(since.Sub(t.now))
 }
 
-// runsAgain tells how long the unit stood still.
+// keepOutage begins an outage when an activation is taken back, because its successor may have to wait. A stop that is wanted is no outage.
+func (t *turn) keepOutage() {
+	if t.asked.Halted != nil || t.choice.StaysAway() || completed(&t.order, t.rules) {
+		if t.phase().lacksActive() {
+			t.out.down = nil
+		}
+	} else if t.phase() == ending {
+		t.beginOutage(t.last(), "")
+	}
+}
+
+// runsAgain tells how long the outage of the unit has lasted.
 func (t *turn) runsAgain() {
 	if t.out.down == nil {
 		return

@@ -38,7 +38,7 @@ type unit struct {
 	onMove bool // it takes a part of the budget for moves
 	held   hold // it does not move, or stop, for now
 
-	down      *model.Moved // the unit has moved, and does not run yet; nil: it runs, or has not been active
+	down      *model.Moved // the unit was active, and does not run again yet; nil: it runs, or has not been active
 	downSince time.Time    // on the monotonic clock
 
 	former model.Definition // that it had by the version of the specification before, for Foresee

@@ -106,9 +106,17 @@ func (p *situation) sayClaim(c vacancy.Claim, unit model.Unit) string {
 
 // sayQuit says how an instance has ended.
 func sayQuit(r record.Report) string {
-	why := r.Instance.String() + " is " + r.Phase.String() + " there"
+	ended := " has stopped on "
+	switch r.Phase {
+	case record.Failed:
+		ended = " has failed on "
+	case record.Completed:
+		ended = " has completed on "
+	default:
+	}
+	why := r.Instance.String() + ended + r.Member.Name
 	if r.Err != "" {
-		why += ": " + r.Err
+		why += " (" + r.Err + ")"
 	}
 	return why
 }

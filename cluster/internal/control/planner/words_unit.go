@@ -43,7 +43,7 @@ func (v *voice) obstacle(verdict selection.Verdict, member model.Member) model.E
 		return say(model.NotCandidate, "the specification has no member "+name)
 	case selection.Barred:
 		w := v.choice.Bar(name)
-		return wished(model.IsBarred, w, name+" is barred from it"+asker(w))
+		return wished(model.IsBarred, w, name+" is not permitted to run it"+asker(w))
 	case selection.Blocked:
 		w, _ := v.wishes.Block(name)
 		if w.What == model.Drain {

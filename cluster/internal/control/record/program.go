@@ -21,6 +21,9 @@ type Program struct {
 
 	GuardDir GuardDir `json:"guard_dir,omitzero"` // zero if the program starts commands in a way of its own
 
+	// Unguarded is true if the process has no guard, so that its death costs the lease. Release 0.8 does not say so.
+	Unguarded bool `json:"unguarded,omitempty"`
+
 	// Unproven is true until the process has shown that its release works. Meanwhile other members are chosen first.
 	Unproven bool `json:"unproven,omitempty"`
 }

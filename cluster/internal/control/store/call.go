@@ -108,6 +108,14 @@ func dispensable(kept []keptCall) (first int) {
 // KindOf is who has called what. Calls of one kind compete for room among themselves.
 func KindOf(c model.Call) string { return c.Caller.Who + " " + c.Procedure }
 
+// resultOf is what the audit says of a wish. The leader may refuse it after the call was answered.
+func resultOf(w model.Wish) string {
+	if w.State == model.Refused || w.State == model.TimedOut {
+		return cmp.Or(string(w.Code), w.State.String())
+	}
+	return model.Accepted
+}
+
 // Calls returns the latest calls that could change something, the first one first, as this member knows them. Wishes and versions of the
 // specification that came by a call are such records themselves. Clocks of members may differ, and so may the order.
 func Calls(dict *gdict.Dict, wishes []Wish) []model.Call {
@@ -120,7 +128,7 @@ func Calls(dict *gdict.Dict, wishes []Wish) []model.Call {
 	for _, w := range wishes {
 		if w.Caller != (model.Caller{}) {
 			calls = append(calls, model.Call{
-				At: w.At, Caller: w.Caller, Procedure: "Control/Ask", Of: w.Subject(), By: w.By, Why: w.Why, Result: model.Accepted,
+				At: w.At, Caller: w.Caller, Procedure: "Control/Ask", Of: w.Subject(), By: w.By, Why: w.Why, Result: resultOf(w.Wish),
 			})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/cluster/internal/control/crashloop"
 	"github.com/gendac/gendac/cluster/internal/control/record"
@@ -44,6 +45,15 @@ type MemberRecord struct {
 	JoinedAt uint64 `json:"joined_at,omitempty"` // the first version that it ran by; zero from a release that does not tell its file
 
 	FormerEnd crashloop.End `json:"former_end,omitempty"` // how the member's process before this one has ended
+	Lapse     Lapse         `json:"lapse,omitzero"`       // the latest; release 0.8 tells none
+}
+
+// A Lapse is a time without a renewal of a member's lease, in which that lease has run out.
+type Lapse struct {
+	Until  time.Time     `json:"until"` // when the lease was granted again, by the cluster's time
+	Lasted time.Duration `json:"lasted_ns"`
+	// Led is true if the member has granted that lease itself. No other member has led meanwhile then, or its log would have been too old.
+	Led bool `json:"led,omitempty"`
 }
 
 // A Record is one entry of the dictionary as it shall be: without a Value there shall be none.

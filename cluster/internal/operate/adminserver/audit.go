@@ -204,6 +204,9 @@ func about(msg any) string {
 	switch m := msg.(type) {
 	case *adminv1.AskRequest:
 		w := m.GetWish()
+		if wish, err := adminwire.WishIn(w); err == nil {
+			return wish.Subject()
+		}
 		return strings.Join([]string{w.GetWhat(), w.GetUnit(), w.GetMember(), w.GetMode()}, " ")
 	case *adminv1.AbortMigrationRequest:
 		return "the move of entities"

@@ -100,7 +100,7 @@ func TestWishesAndHistoryArriveAsTheyWere(t *testing.T) {
 	ended := model.Wish{
 		ID: 1<<63 + 1, What: model.Move, Unit: model.Unit{Group: "pair", Copy: "3"}, Member: "b1", By: "ann", Why: "new disk", At: at, Until: at.Add(time.Hour), Caller: model.Caller{Who: "root", From: "process 7", Member: "a1"},
 		State: model.Refused, Begun: true, Reason: "b1 is away", Code: model.Unfit,
-		Mode: "night", Recall: "ann, at noon", Moved: 12, Force: true,
+		Mode: "night", Recall: "ann, at noon", Moved: 12, Force: true, Expect: "7-1c9d40e2",
 	}
 	why := model.Explanation{
 		Unit: model.Unit{Group: "pair", Copy: "3"}, Active: "a1", Why: "first start", Awaits: "b1 to start", Until: at, Member: "w1", Leads: true, AsOf: at,

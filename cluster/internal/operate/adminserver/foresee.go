@@ -42,6 +42,10 @@ func outlookOut(o admin.Outlook) *adminv1.Outlook {
 	out := &adminv1.Outlook{
 		Rest: o.Rest, Steps: stepsOut(steps), Alarms: alarmsOut(o.Alarms), Survival: survivalOut(o.Survival),
 		MoreSteps: uint32(o.MoreSteps + len(o.Steps) - len(steps)), MoreMoved: uint32(o.MoreMoved + len(o.Moved) - len(moved)),
+		Refused: o.Refused, Waiting: o.Waiting, Basis: o.Basis, MoreStopped: uint32(o.MoreStopped + max(0, len(o.Stopped)-admin.MostForeseen)),
+	}
+	for _, unit := range o.Stopped[:min(admin.MostForeseen, len(o.Stopped))] {
+		out.Stopped = append(out.Stopped, unit.String())
 	}
 	for _, m := range moved {
 		out.Moved = append(out.Moved, &adminv1.Moved{

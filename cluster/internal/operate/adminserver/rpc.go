@@ -146,6 +146,10 @@ func rpcCode(status int) connect.Code {
 func deny(w http.ResponseWriter, r *http.Request, err error) {
 	noteRefusal(r.Context(), wireError(err))
 	skipBody(w, r)
+	if isUI(r.URL.Path) {
+		refuseVisitor(w, err)
+		return
+	}
 	if len(r.URL.Path) < len(rpcPath) || r.URL.Path[:len(rpcPath)] != rpcPath {
 		refuse(w, err)
 		return

@@ -3,7 +3,9 @@ package adminserver
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"html"
 	"io"
 	"net/http"
 	"strings"
@@ -31,6 +33,26 @@ func isUI(path string) bool { return strings.HasPrefix(path, admin.UIPath) }
 
 func browserAtRoot(r *http.Request) bool {
 	return r.URL.Path == "/" && strings.Contains(r.Header.Get("Accept"), "text/html")
+}
+
+const refusalPage = `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>No access · gendac</title></head>
+<body><main><h1>No access</h1><p role="alert">%s</p><p>%s</p></main></body></html>
+`
+
+// refuseVisitor tells a person why the page is not shown. The answer has no style, because the style sheet would be refused too.
+func refuseVisitor(w http.ResponseWriter, err error) {
+	refusal, status := refusalOf(err)
+	advice := "Nothing was changed."
+	if errors.Is(err, admin.ErrToken) || errors.Is(err, admin.ErrCertificate) {
+		advice = "Ask an admin for a new token (gendac token create), put it into GENDAC_TOKEN, and run gendac ui again."
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.WriteHeader(status)
+	fmt.Fprintf(w, refusalPage, html.EscapeString(strings.TrimPrefix(refusal.Text, "admin: ")), advice)
 }
 
 // visited gives each request to ui, with a client of api.

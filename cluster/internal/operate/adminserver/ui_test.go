@@ -14,7 +14,7 @@ func TestThePageCallsWithTheCertificateOfItsVisitor(t *testing.T) {
 		fmt.Fprint(w, v.Who, ": ", v.Client.Switchover(r.Context(), "pair"))
 	}))
 	for access, want := range map[string]string{
-		"": `"forbidden_certificate"`, "viewer": "certificate viewer has viewer access", "operator": "certificate operator: <nil>",
+		"": `<p role="alert">a certificate or a token is needed`, "viewer": "certificate viewer has viewer access", "operator": "certificate operator: <nil>",
 	} {
 		r, _ := http.NewRequest(http.MethodGet, s.url+admin.UIPath, nil)
 		if _, body := fetch(t, s.client(t, access), r); !strings.Contains(body, want) {

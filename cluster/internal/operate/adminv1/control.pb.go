@@ -526,7 +526,10 @@ type Wish struct {
 	// Who has asked. The member sets it.
 	Caller *Caller `protobuf:"bytes,16,opt,name=caller,proto3" json:"caller,omitempty"`
 	// A move goes ahead whatever the probes say, although writes may be lost.
-	Force         bool `protobuf:"varint,17,opt,name=force,proto3" json:"force,omitempty"`
+	Force bool `protobuf:"varint,17,opt,name=force,proto3" json:"force,omitempty"`
+	// The basis of this wish's forecast. Ask then refuses with the code changed if the forecast no longer holds, and answers a repeated
+	// request with the wish that it has stored. It is not stored itself.
+	Expect        string `protobuf:"bytes,18,opt,name=expect,proto3" json:"expect,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -678,6 +681,13 @@ func (x *Wish) GetForce() bool {
 		return x.Force
 	}
 	return false
+}
+
+func (x *Wish) GetExpect() string {
+	if x != nil {
+		return x.Expect
+	}
+	return ""
 }
 
 // An Explanation is why a unit is where it is, and why it is nowhere else.
@@ -873,7 +883,7 @@ func (x *Elsewhere) GetWish() uint64 {
 	return 0
 }
 
-// An Event is one thing that moved units, such as the loss of a member.
+// An Event is one thing that moved units, such as the loss of a member. Without units, it is a time in which the cluster had no majority.
 type Event struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Id     uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -889,7 +899,7 @@ type Event struct {
 	Units []string `protobuf:"bytes,8,rep,name=units,proto3" json:"units,omitempty"`
 	// How many there were.
 	Count uint32 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`
-	// For how long they stood still.
+	// Their outages, from the last moment at which they are known to have served.
 	Median        *durationpb.Duration `protobuf:"bytes,10,opt,name=median,proto3" json:"median,omitempty"`
 	Longest       *durationpb.Duration `protobuf:"bytes,11,opt,name=longest,proto3" json:"longest,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1091,7 +1101,7 @@ type Occurrence struct {
 	Wish   uint64 `protobuf:"varint,7,opt,name=wish,proto3" json:"wish,omitempty"`
 	What   string `protobuf:"bytes,8,opt,name=what,proto3" json:"what,omitempty"`
 	Why    string `protobuf:"bytes,9,opt,name=why,proto3" json:"why,omitempty"`
-	// For how many milliseconds the units of a move stood still: the longest, and the median.
+	// The outages of the units of a move, in milliseconds: the longest, and the median.
 	OutageMs      uint32 `protobuf:"varint,10,opt,name=outage_ms,json=outageMs,proto3" json:"outage_ms,omitempty"`
 	MedianMs      uint32 `protobuf:"varint,11,opt,name=median_ms,json=medianMs,proto3" json:"median_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1330,7 +1340,7 @@ const file_gendac_admin_v1_control_proto_rawDesc = "" +
 	"\x06wishes\x18\x01 \x03(\v2\x15.gendac.admin.v1.WishR\x06wishes\"\x10\n" +
 	"\x0eHistoryRequest\"A\n" +
 	"\x0fHistoryResponse\x12.\n" +
-	"\x06events\x18\x01 \x03(\v2\x16.gendac.admin.v1.EventR\x06events\"\xb7\x03\n" +
+	"\x06events\x18\x01 \x03(\v2\x16.gendac.admin.v1.EventR\x06events\"\xcf\x03\n" +
 	"\x04Wish\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04what\x18\x02 \x01(\tR\x04what\x12\x12\n" +
@@ -1349,7 +1359,8 @@ const file_gendac_admin_v1_control_proto_rawDesc = "" +
 	"\x06recall\x18\x0e \x01(\tR\x06recall\x12\x14\n" +
 	"\x05moved\x18\x0f \x01(\rR\x05moved\x12/\n" +
 	"\x06caller\x18\x10 \x01(\v2\x17.gendac.admin.v1.CallerR\x06caller\x12\x14\n" +
-	"\x05force\x18\x11 \x01(\bR\x05force\"\xa8\x02\n" +
+	"\x05force\x18\x11 \x01(\bR\x05force\x12\x16\n" +
+	"\x06expect\x18\x12 \x01(\tR\x06expect\"\xa8\x02\n" +
 	"\vExplanation\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12\x16\n" +
 	"\x06active\x18\x02 \x01(\tR\x06active\x12\x10\n" +

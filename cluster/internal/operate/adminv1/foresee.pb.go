@@ -279,7 +279,16 @@ type Outlook struct {
 	MoreSteps uint32 `protobuf:"varint,5,opt,name=more_steps,json=moreSteps,proto3" json:"more_steps,omitempty"`
 	MoreMoved uint32 `protobuf:"varint,6,opt,name=more_moved,json=moreMoved,proto3" json:"more_moved,omitempty"`
 	// Each value of a failure-domain label, and then each member that is up.
-	Survival      []*Survival `protobuf:"bytes,7,rep,name=survival,proto3" json:"survival,omitempty"`
+	Survival []*Survival `protobuf:"bytes,7,rep,name=survival,proto3" json:"survival,omitempty"`
+	// Units that stop and start nowhere else: the first 1000, and how many more there are.
+	Stopped     []string `protobuf:"bytes,8,rep,name=stopped,proto3" json:"stopped,omitempty"`
+	MoreStopped uint32   `protobuf:"varint,9,opt,name=more_stopped,json=moreStopped,proto3" json:"more_stopped,omitempty"`
+	// One sentence for each wish or specification that would be refused.
+	Refused []string `protobuf:"bytes,10,rep,name=refused,proto3" json:"refused,omitempty"`
+	// One sentence for each wish that would stay open.
+	Waiting []string `protobuf:"bytes,11,rep,name=waiting,proto3" json:"waiting,omitempty"`
+	// For Wish.expect, if the request has one wish and nothing else.
+	Basis         string `protobuf:"bytes,12,opt,name=basis,proto3" json:"basis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -363,6 +372,41 @@ func (x *Outlook) GetSurvival() []*Survival {
 	return nil
 }
 
+func (x *Outlook) GetStopped() []string {
+	if x != nil {
+		return x.Stopped
+	}
+	return nil
+}
+
+func (x *Outlook) GetMoreStopped() uint32 {
+	if x != nil {
+		return x.MoreStopped
+	}
+	return 0
+}
+
+func (x *Outlook) GetRefused() []string {
+	if x != nil {
+		return x.Refused
+	}
+	return nil
+}
+
+func (x *Outlook) GetWaiting() []string {
+	if x != nil {
+		return x.Waiting
+	}
+	return nil
+}
+
+func (x *Outlook) GetBasis() string {
+	if x != nil {
+		return x.Basis
+	}
+	return ""
+}
+
 // A Moved is a unit that has moved, or has started again where it was.
 type Moved struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -372,7 +416,7 @@ type Moved struct {
 	// failover: the member was lost. takeover: it handed over or had failed. normal: the unit started again there.
 	Kind  string `protobuf:"bytes,4,opt,name=kind,proto3" json:"kind,omitempty"`
 	Cause string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
-	// For how long it stood still. In an outlook that does not include the time of its own stop and start.
+	// Its outage. In an outlook that does not include the time of its own stop and start.
 	Lasted        *durationpb.Duration `protobuf:"bytes,6,opt,name=lasted,proto3" json:"lasted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -469,7 +513,7 @@ const file_gendac_admin_v1_foresee_proto_rawDesc = "" +
 	"\x06killed\x18\x02 \x03(\tR\x06killed\x12-\n" +
 	"\x06wishes\x18\x03 \x03(\v2\x15.gendac.admin.v1.WishR\x06wishes\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12\x1a\n" +
-	"\bsurvival\x18\x05 \x01(\bR\bsurvival\"\x9d\x02\n" +
+	"\bsurvival\x18\x05 \x01(\bR\bsurvival\"\xa4\x03\n" +
 	"\aOutlook\x12+\n" +
 	"\x05steps\x18\x01 \x03(\v2\x15.gendac.admin.v1.StepR\x05steps\x12,\n" +
 	"\x05moved\x18\x02 \x03(\v2\x16.gendac.admin.v1.MovedR\x05moved\x12.\n" +
@@ -479,7 +523,13 @@ const file_gendac_admin_v1_foresee_proto_rawDesc = "" +
 	"more_steps\x18\x05 \x01(\rR\tmoreSteps\x12\x1d\n" +
 	"\n" +
 	"more_moved\x18\x06 \x01(\rR\tmoreMoved\x125\n" +
-	"\bsurvival\x18\a \x03(\v2\x19.gendac.admin.v1.SurvivalR\bsurvival\"\xd0\x01\n" +
+	"\bsurvival\x18\a \x03(\v2\x19.gendac.admin.v1.SurvivalR\bsurvival\x12\x18\n" +
+	"\astopped\x18\b \x03(\tR\astopped\x12!\n" +
+	"\fmore_stopped\x18\t \x01(\rR\vmoreStopped\x12\x18\n" +
+	"\arefused\x18\n" +
+	" \x03(\tR\arefused\x12\x18\n" +
+	"\awaiting\x18\v \x03(\tR\awaiting\x12\x14\n" +
+	"\x05basis\x18\f \x01(\tR\x05basis\"\xd0\x01\n" +
 	"\x05Moved\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12,\n" +
 	"\x04from\x18\x02 \x01(\v2\x18.gendac.admin.v1.ProcessR\x04from\x12(\n" +

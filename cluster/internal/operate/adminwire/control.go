@@ -15,7 +15,7 @@ func WishOut(w model.Wish) *adminv1.Wish {
 	return &adminv1.Wish{
 		Id: w.ID, What: w.What.String(), Unit: w.Unit.String(), Member: w.Member, By: w.By, Why: w.Why, At: Moment(w.At), Until: Moment(w.Until),
 		State: w.State.String(), Begun: w.Begun, Reason: w.Reason, Code: string(w.Code),
-		Mode: w.Mode, Recall: w.Recall, Moved: uint32(w.Moved), Caller: CallerOut(w.Caller), Force: w.Force,
+		Mode: w.Mode, Recall: w.Recall, Moved: uint32(w.Moved), Caller: CallerOut(w.Caller), Force: w.Force, Expect: w.Expect,
 	}
 }
 
@@ -24,7 +24,7 @@ func WishIn(w *adminv1.Wish) (model.Wish, error) {
 	read := model.Wish{
 		ID: w.GetId(), Member: w.GetMember(), By: w.GetBy(), Why: w.GetWhy(), At: TimeOf(w.GetAt()), Until: TimeOf(w.GetUntil()),
 		Begun: w.GetBegun(), Reason: w.GetReason(), Code: model.Refusal(w.GetCode()),
-		Mode: w.GetMode(), Recall: w.GetRecall(), Moved: int(w.GetMoved()), Caller: CallerIn(w.GetCaller()), Force: w.GetForce(),
+		Mode: w.GetMode(), Recall: w.GetRecall(), Moved: int(w.GetMoved()), Caller: CallerIn(w.GetCaller()), Force: w.GetForce(), Expect: w.GetExpect(),
 	}
 	if err := read.What.UnmarshalText([]byte(w.GetWhat())); err != nil {
 		return read, fmt.Errorf("%w: what: %q: no wish is called that", ErrBadRequest, w.GetWhat())

@@ -2,13 +2,11 @@ package events
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
@@ -162,7 +160,7 @@ func (t *teller) wish(w store.Wish) {
 	case w.State == model.Open:
 		o.What = what + ": begun"
 	default:
-		o.What = fmt.Sprintf("%s: %v", what, w.State)
+		o.What = what + ": " + w.Status()
 	}
 	t.tell(o)
 }
@@ -181,18 +179,14 @@ func of(u model.Unit) []model.Unit {
 	return []model.Unit{u}
 }
 
-// event tells how long units stood still.
+// event tells an outage.
 func (t *teller) event(e model.Event) {
 	if e.ID <= t.latest {
 		return
 	}
 	t.latest = e.ID
-	what := fmt.Sprintf("%v from %s", e.Kind, e.From.Name)
-	if e.Kind == app.Normal {
-		what = "started again on " + e.From.Name
-	}
 	t.tell(model.Occurrence{
-		At: e.At, Kind: model.UnitsMoved, Units: e.Units, Count: e.Count, Member: e.From.Name, What: what, Why: e.Cause,
+		At: e.At, Kind: model.UnitsMoved, Units: e.Units, Count: e.Count, Member: e.From.Name, What: e.What(), Why: e.Cause,
 		Outage: e.Longest.Milliseconds(), Median: e.Median.Milliseconds(),
 	})
 }

@@ -35,7 +35,11 @@ func (t *teller) order(o store.Order) {
 	case a == nil:
 	case was.Active == nil || was.Active.Epoch != a.Epoch || was.Active.Member != a.Member:
 		u.starts = slices.Clone(a.Apps)
-		tell(a.Member.Name, "is to be active on "+a.Member.Name+": "+app.Start{Kind: a.Kind, From: a.From}.String(), a.Why)
+		what := "is to be active on " + a.Member.Name
+		if a.Kind != app.Normal {
+			what += ": " + a.Kind.String() + " from " + a.From
+		}
+		tell(a.Member.Name, what, a.Why)
 	case !is.LostAt.IsZero() && was.LostAt.IsZero():
 		tell(a.Member.Name, "has lost "+a.Member.Name+", which was active", is.Cause)
 	case is.Quiesce && !was.Quiesce:

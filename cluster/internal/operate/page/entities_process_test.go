@@ -67,7 +67,7 @@ groups: [{name: closed, run: [diary]}, {name: open, run: [diary], viewable: true
 	}{{owner, "closed", true}, {viewer, "open", true}, {viewer, "closed", false}} {
 		b, secret := visit(t, c.who), "secret-of-"+c.group
 		link := "entity?group=" + c.group + "&key=a%26b%20%3c%ff%3e"
-		b.awaits("entities?group="+c.group, ">parked<")
+		b.awaits("entities?group="+c.group, ">parked</span>")
 		ways := map[string]string{
 			"its messages": b.asks("entities?prefix=b&group="+c.group, "", 200, "no room"),
 			"the receiver": b.asks("entity?key=bob&group="+c.group, "", 200, "2 failed attempts"),

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/internal/plural"
 )
 
@@ -16,7 +17,7 @@ import (
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"span": span, "count": plural.Of[int], "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
-		"key": keyText, "stateText": stateText,
+		"spelled": wishes.Spelled, "terms": termsOf, "meaning": meaningOf, "key": keyText, "stateText": stateText,
 		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
 		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
 	}
@@ -43,7 +44,7 @@ func tone(state string) string {
 		return "good"
 	case "dead", "lost", "parked", "failed", "critical", "refused", "timed-out":
 		return "bad"
-	case "suspect", "failing", "unknown", "warning", "starting", "stopping", "quiescing", "open":
+	case "suspect", "failing", "unknown", "warning", "starting", "stopping", "quiescing", "open", "blocked", "drained", "halted", "in force":
 		return "warn"
 	default:
 		return "plain"

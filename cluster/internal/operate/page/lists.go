@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/cluster/admin"
@@ -60,12 +61,26 @@ func loadHistory(ctx context.Context, v *visit) (any, error) {
 			all = append(all, o)
 		}
 	}
+	if v.Q("unit") != "" && len(all) == 0 { // a unit that was removed still has its rows
+		if _, err := v.Client.Overview(ctx, admin.Selection{Group: v.Q("unit")}); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortStableFunc(all, func(a, b model.Occurrence) int { return happenedAt(a).Compare(happenedAt(b)) })
 	return all, ctx.Err() // events end without an error when the time is over
+}
+
+// happenedAt orders the history, in which a move arrives a second late. What was missed came before all that is kept.
+func happenedAt(o model.Occurrence) time.Time {
+	if o.Kind == model.Missed {
+		return time.Time{}
+	}
+	return o.At
 }
 
 func loadAudit(ctx context.Context, v *visit) (any, error) {
 	calls, err := v.Client.Calls(ctx)
-	return list[model.Call](slices.DeleteFunc(calls, func(c model.Call) bool { return !v.finds(c.Caller, c.By, c.Procedure, c.Of, c.Why, c.Result) })), err
+	return list[model.Call](slices.DeleteFunc(calls, func(c model.Call) bool { return !v.finds(c.Caller, c.By, c.Command(), c.Of, c.Why, c.Outcome()) })), err
 }
 
 // loadLogs reads what the processes of a unit have written, or else the log of a member.

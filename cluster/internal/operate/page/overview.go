@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
+	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -23,6 +24,7 @@ const mostAlarms = 10 // that are shown until the visitor asks for all
 type overview struct {
 	admin.Overview
 	Tone, Verdict string
+	Doctor        string // the verdict of "gendac doctor"; empty if that succeeds
 	Quorum        quorum
 	Small         bool // the units are shown as a matrix
 	Filtered      bool
@@ -33,6 +35,7 @@ type overview struct {
 	Last          *model.Event
 	Holding       []model.Wish
 	MoreAlarms    int
+	Halted        int // how many of the Rows are halted
 }
 
 // MayHaveMoreGroups says that the API has counted as many groups as it does at most.
@@ -85,7 +88,12 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 	}
 	what := admin.Selection{Group: v.Q("group"), Member: v.Q("member"), Phase: v.Q("phase"), Role: v.Q("role"), Prefix: v.Q("prefix")}
 	o := &overview{Overview: all, Quorum: quorumOf(all.Status), Filtered: !what.All(), Small: all.Units <= fewUnits && len(all.Members) <= fewMembers}
-	o.Tone, o.Verdict = verdict(all)
+	found, err := v.findings(ctx, all)
+	if err != nil {
+		return nil, err
+	}
+	o.Alarms, o.Doctor = withFindings(all.Alarms, found), adminserver.Verdict(found)
+	o.Tone, o.Verdict = verdict(o.Overview)
 	if len(o.Alarms) > mostAlarms && !v.Query.Has("alarms") {
 		o.Alarms, o.MoreAlarms = o.Alarms[:mostAlarms], len(o.Alarms)-mostAlarms
 	}
@@ -114,8 +122,16 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 	if len(history) > 0 {
 		o.Last = &history[len(history)-1]
 	}
-	if o.Holding, err = v.holding(ctx, func(model.Wish) bool { return true }); err != nil || !o.Small {
+	if o.Holding, err = v.holding(ctx, func(model.Wish) bool { return true }); err != nil {
 		return o, err
+	}
+	for _, u := range o.Rows {
+		if v.UnitState(u.Group) != u.Phase {
+			o.Halted++
+		}
+	}
+	if !o.Small {
+		return o, nil
 	}
 	return o, o.explain(ctx, v)
 }
@@ -157,7 +173,8 @@ func (v *visit) units(ctx context.Context, what admin.Selection) (rows []unitRow
 // holding returns the wanted wishes that are in force, and the one that the visitor has just asked for, whatever has become of it.
 func (v *visit) holding(ctx context.Context, wanted func(model.Wish) bool) ([]model.Wish, error) {
 	all, err := v.Client.Controls().Wishes(ctx)
-	return slices.DeleteFunc(all, func(w model.Wish) bool { return !(w.Holds() && wanted(w)) && fmt.Sprint(w.ID) != v.Q("wish") }), err
+	v.Wishes = all
+	return slices.DeleteFunc(slices.Clone(all), func(w model.Wish) bool { return !(w.Holds() && wanted(w)) && fmt.Sprint(w.ID) != v.Q("wish") }), err
 }
 
 // verdict is the state of the cluster in a few words, and its tone.

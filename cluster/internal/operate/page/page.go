@@ -1,8 +1,8 @@
 // Package page is not for users: it is the web page of a member: who is active, why, since when, the last outage, and what happens if a
 // machine dies.
 //
-// The page knows the cluster only through the admin.Client of its visitor, so it can do nothing that the API refuses. It keeps no state. All
-// its links are relative, so a proxy may serve it under any path.
+// The page knows the cluster only through the admin.Client of its visitor, so it can do nothing that the API refuses. It keeps no state but
+// the doctor's latest examination. All its links are relative, so a proxy may serve it under any path.
 //
 // The files static/htmx* and static/hx-sse.min.js are unchanged from "npm pack htmx.org@4.0.1".
 package page
@@ -23,6 +23,8 @@ import (
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 //go:embed static templates
@@ -60,7 +62,7 @@ var views = map[string]view{
 	"actors":     {"Actors", loadActors, 10 * time.Second},
 	"logs":       {"Logs", loadLogs, pulse},
 	"plan":       {"Plan", loadPlan, 0},
-	"act":        {"Order", loadAction, 0},
+	"act":        {"Confirm", loadAction, 0},
 }
 
 // A visit is one request for a view. Templates get it as their data.
@@ -71,9 +73,12 @@ type visit struct {
 	Query   url.Values // of the URL and of a form
 	Posted  bool
 
-	Group admin.RaftGroup // who answers, who leads, and who else there is
-	Data  any             // what the view has loaded
-	Err   error           // why it has not
+	examined *examinations
+
+	Group  admin.RaftGroup // who answers, who leads, and who else there is
+	Data   any             // what the view has loaded
+	Err    error           // why it has not
+	Wishes []model.Wish    // all that are kept, if the view shows any
 }
 
 // Q returns a parameter of the request.
@@ -82,8 +87,22 @@ func (v *visit) Q(name string) string { return v.Query.Get(name) }
 // Title is the heading of the view.
 func (v *visit) Title() string { return strings.TrimSpace(views[v.View].title + " " + v.Q("name")) }
 
-// Operates says whether the visitor may give orders. It only hides links: the API decides.
+// Operates says whether the visitor may make wishes. It only hides links: the API decides.
 func (v *visit) Operates() bool { return v.Access >= admin.Operator }
+
+// MemberState is the state of a member, or else the wish that keeps it empty.
+func (v *visit) MemberState(m admin.Member) string { return wishes.MemberState(m, v.Wishes) }
+
+// UnitState is the phase of a unit, or "halted".
+func (v *visit) UnitState(g admin.Group) string { return wishes.UnitState(g, v.Wishes) }
+
+// Problem says why the view is not loaded, without the name of a Go package.
+func (v *visit) Problem() string {
+	if v.Err == nil {
+		return ""
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(v.Err.Error(), "admin: "), "bad request: ")
+}
 
 // Live says whether the view follows the cluster.
 func (v *visit) Live() bool { return views[v.View].again > 0 }
@@ -128,7 +147,7 @@ func (v *visit) Part(name string) (template.HTML, error) {
 
 // New returns the page of the cluster of that name, for adminserver.WithUI.
 func New(cluster string) adminserver.UI {
-	open := make(chan struct{}, maxLive)
+	open, examined := make(chan struct{}, maxLive), &examinations{latest: map[admin.Access]examination{}}
 	return func(w http.ResponseWriter, r *http.Request, who adminserver.Visitor) {
 		w.Header().Set("Content-Security-Policy", policy)
 		w.Header().Set("X-Content-Type-Options", "nosniff")
@@ -148,7 +167,7 @@ func New(cluster string) adminserver.UI {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		v := &visit{Visitor: who, Cluster: cluster, View: name, Query: r.Form, Posted: r.Method == http.MethodPost}
+		v := &visit{Visitor: who, Cluster: cluster, View: name, Query: r.Form, Posted: r.Method == http.MethodPost, examined: examined}
 		if v.Live() && v.Query.Has("live") {
 			select {
 			case open <- struct{}{}:
@@ -164,7 +183,7 @@ func New(cluster string) adminserver.UI {
 	}
 }
 
-// A redirect is what a view loads that has given an order: where the visitor goes on, so that a reload does not give it again.
+// A redirect is what a view loads that has changed something: where the visitor goes on.
 type redirect string
 
 // answer writes what the view has loaded.

@@ -11,6 +11,7 @@ import (
 	"net/http/cookiejar"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -89,6 +90,21 @@ func (b browser) asks(view, form string, status int, want string, header ...stri
 	return text
 }
 
+// filled returns a form together with the hidden fields that the page has answered it with.
+func filled(form, page string) string {
+	fields := rig.Must(url.ParseQuery(form))
+	for _, hidden := range regexp.MustCompile(`type="hidden" name="(expect|shown)" value="([^"]*)"`).FindAllStringSubmatch(page, -1) {
+		fields.Set(hidden[1], hidden[2])
+	}
+	return fields.Encode()
+}
+
+// opens returns the form of a wish as a browser would post it.
+func (b browser) opens(form, want string) string {
+	b.t.Helper()
+	return filled(form, b.asks("act?"+form, "", 200, want))
+}
+
 func (b browser) awaits(view, want string) {
 	b.t.Helper()
 	rig.Patience{Within: 30 * time.Second, Every: 50 * time.Millisecond}.Await(b.t, view+" has "+want, func() (any, bool) {
@@ -127,7 +143,7 @@ func TestThePageMayDoWhatItsVisitorMay(t *testing.T) {
 	viewer.asks("", "", 200, "token eve (viewer)")
 	viewer.asks("logs", "", 403, "needs operator access")
 	viewer.asks("actors", "", 403, "needs operator access")
-	viewer.asks("act", "do=halt&unit=front&reason=fun", 403, "needs operator access")
+	viewer.asks("act", viewer.opens("do=halt&unit=front&reason=fun", "front stops"), 403, "needs operator access")
 	owner.awaits("audit?text=fun", "token eve at solo")
 
 	until, rest := viewer.follows("overview")
@@ -143,8 +159,9 @@ func TestAnOrderNeedsAPostOfThePageAndAReason(t *testing.T) {
 	t.Parallel()
 	s := start(t)
 	b := visit(t, s.owner)
-	const halt = "do=halt&unit=front&reason=audit"
-	b.asks("act?"+halt, "", 200, "gendac halt front --reason")
+	halt := b.opens("do=halt&unit=front&reason=audit", "gendac halt front --reason")
+	b.asks("act", "do=halt&unit=front&reason=blind", 400, "which forecast it has shown")
+	b.asks("act", "do=halt&unit=front&reason=blind&expect=7", 400, "want the basis of a forecast")
 	b.asks("act", "do=halt&unit=front", 400, "say why")
 	b.asks("act", "do=halt&reason=all", 400, "needs a unit")
 	b.asks("act", halt, 403, "cross-origin", "Sec-Fetch-Site", "same-site")
@@ -166,6 +183,8 @@ func TestAnOrderNeedsAPostOfThePageAndAReason(t *testing.T) {
 	b.asks("act?"+cancel, "", 200, "halt front")
 	b.asks("act", cancel, 200, "")
 	b.awaits("overview", "front is active on solo")
+	b.asks("act", halt, 200, "withdrawn") // the post is repeated
+	b.asks("act?"+cancel, "", 200, "has ended already")
 	if file := b.asks("history?kind=wish&export=", "", 200, `"what":"halt front`); strings.Contains(file, `"kind":"unit"`) {
 		t.Errorf("the export is not filtered:\n%s", file)
 	}
@@ -174,11 +193,15 @@ func TestAnOrderNeedsAPostOfThePageAndAReason(t *testing.T) {
 func TestEachOrderIsWhatItsCommandLineSays(t *testing.T) {
 	t.Parallel()
 	b := visit(t, start(t).owner)
-	b.asks("act", "do=switchover&unit=front&reason=test", 409, "has no standby") // refused at once, like the command
-	for _, line := range []string{"move front solo", "restart front", "clear front", "rebalance front", "lock front", "pause front", "unpermit front solo", "block solo"} {
+	if text := b.asks("act?do=switchover&unit=front", "", 200, "refused, because front has no standby"); strings.Contains(text, "Confirm switchover") {
+		t.Error("the page offers what would be refused")
+	}
+	for _, line := range []string{"move front solo", "restart front", "clear front", "rebalance front", "pause front", "unpermit front solo", "lock front", "block solo"} {
 		form := "unit=front&member=solo&reason=test&do=" + strings.Fields(line)[0]
-		b.asks("act?"+form, "", 200, "gendac "+line+" --reason")
-		b.asks("act", form, 200, "<b>"+strings.Replace(line, "unpermit", "bar", 1))
+		b.asks("act", b.opens(form, "gendac "+line+" --reason"), 200, "<b>"+line)
+		rig.Patience{Within: 30 * time.Second, Every: 50 * time.Millisecond}.Until(t, line+" is not open", func() bool {
+			return !strings.Contains(b.asks("overview", "", 200, ""), ">open<")
+		})
 	}
 }
 
@@ -186,15 +209,21 @@ func TestASpecificationIsShownAndThenApplied(t *testing.T) {
 	t.Parallel()
 	s := start(t)
 	b := visit(t, s.owner)
-	form := func(more string) string { return "expect=1&reason=growth&spec=" + url.QueryEscape(s.spec+more) }
+	form := func(more string) string { return "from=1&reason=growth&spec=" + url.QueryEscape(s.spec+more) }
 	b.asks("plan", form("mistake: 1"), 400, "mistake: 1</textarea>")
 	back := form("  - {name: back, run: [till]}")
-	b.asks("plan", back, 200, "gendac apply -f FILE --expect 1")
+	back = filled(back, b.asks("plan", back, 200, "gendac apply -f FILE --expect 1"))
+	late := form("  - {name: late, run: [till]}")
+	late = filled(late, b.asks("plan", late, 200, "gendac apply -f FILE --expect 1"))
 	b.asks("plan", "", 200, "Which losses the cluster survives")
 	b.asks("unit?name=back", "", 404, "unknown group")
 	b.asks("plan", back+"&apply=", 200, "")
 	b.awaits("overview", "2 of 2 units running")
-	b.asks("plan", form("  - {name: late, run: [till]}")+"&apply=", 409, "another version")
+	b.asks("plan", back+"&apply=", 200, "newest first") // the post is repeated
+	b.asks("plan", late+"&apply=", 409, "ann has applied version 2")
+	if versions := rig.Must(s.owner.Specifications().Versions(t.Context())); len(versions) != 2 {
+		t.Errorf("the versions are %v", versions)
+	}
 	if text := b.asks("plan", form(""), 200, "from version 2"); strings.Contains(text, "gendac apply") {
 		t.Errorf("an old form that nobody has edited offers to roll back:\n%s", text)
 	}

@@ -1,7 +1,9 @@
 package page
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -41,7 +43,7 @@ func (v *visit) foresee(ctx context.Context, s admin.Status, what admin.Supposit
 		f.Summary += " The others elect a leader first."
 	}
 	if len(gone) == 0 && f.Tone == "good" {
-		f.Tone = "plain" // an order that stops a unit, or that is refused, raises no alarm
+		f.Tone = "plain" // green says that a loss is survived
 	}
 	return f, nil
 }
@@ -68,7 +70,10 @@ func isUp(s admin.Status, member string) bool {
 }
 
 func summarize(o admin.Outlook) *forecast {
-	f := &forecast{Outlook: o, Tone: "good", Summary: moves(o)}
+	f := &forecast{Outlook: o, Tone: "good"}
+	if stops := o.Stops(); len(o.Moved) > 0 || stops == "" && len(o.Refused)+len(o.Waiting) == 0 {
+		f.Summary = moves(o)
+	}
 	nowhere, alone := map[model.Unit]bool{}, 0
 	for _, a := range o.Alarms {
 		switch {
@@ -83,8 +88,17 @@ func summarize(o admin.Outlook) *forecast {
 	if alone > 0 {
 		f.Summary += " " + plural.Of(alone, "unit") + " would lack a standby."
 	}
-	if len(nowhere) > 0 {
+	for _, unit := range o.Stopped {
+		delete(nowhere, unit)
+	}
+	if len(nowhere) > 0 && o.MoreStopped == 0 {
 		f.Tone, f.Summary = "bad", plural.Of(len(nowhere), "unit")+" would have no active member. "+f.Summary
+	}
+	if stops := o.Stops(); stops != "" {
+		f.Tone, f.Summary = "bad", stops+". "+f.Summary
+	}
+	if undone := slices.Concat(o.Refused, o.Waiting); len(undone) > 0 {
+		f.Tone, f.Summary = "bad", strings.Join(undone, ". ")+". "+f.Summary
 	}
 	if !o.Rest {
 		f.Summary += fmt.Sprintf(" Changes go on for more than %v.", admin.Ahead)
@@ -96,7 +110,7 @@ func summarize(o admin.Outlook) *forecast {
 // moves says in one sentence what moves, and how long it waits for that.
 func moves(o admin.Outlook) string {
 	if len(o.Moved) == 0 {
-		return "No unit moves."
+		return "No unit moves or stops."
 	}
 	longest := time.Duration(0)
 	for _, m := range o.Moved {
@@ -112,7 +126,10 @@ func moves(o admin.Outlook) string {
 	case len(o.Moved) > 1:
 		return fmt.Sprintf("%d units move, the last one %s.", len(o.Moved), when)
 	default:
-		return fmt.Sprintf("%v starts on %s %s.", first.Unit, first.To.Name, when)
+		if first.From.Name == first.To.Name {
+			return fmt.Sprintf("%v starts again on %s %s.", first.Unit, first.To.Name, when)
+		}
+		return fmt.Sprintf("%v moves from %s to %s %s.", first.Unit, first.From.Name, first.To.Name, when)
 	}
 }
 
@@ -125,9 +142,12 @@ func cut[T any](all []T, more *int) []T {
 type plan struct {
 	Members  []admin.Member
 	Text     string // the specification in the form
-	Version  uint64 // from which the text was made
+	From     uint64 // the version from which the text was made
+	Current  spec.Version
+	Theirs   []spec.Change // what others have changed since the version From
 	Command  string
-	Changes  []spec.Change
+	Changes  []spec.Change // what the text changes in the current version
+	Shown    string        // the digest of the text, which the form sends back
 	Forecast *forecast
 	Survival []admin.Survival // as the cluster is
 	GivesUp  []admin.Survival // by the changes
@@ -141,15 +161,24 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 		return p, err
 	}
 	p.Members = o.Status.Members
+	if v.Wishes, err = v.Client.Controls().Wishes(ctx); err != nil {
+		return p, err
+	}
 	what := admin.Supposition{Lost: v.Query["down"], Killed: v.Query["kill"]}
 	if what.Spec, err = p.read(ctx, v); err != nil {
 		return p, err
 	}
-	if v.Posted && v.Query.Has("apply") && what.Spec != nil {
-		if err := p.apply(ctx, v, what.Spec); err != nil {
+	var failure error
+	if v.Posted && v.Query.Has("apply") {
+		if failure = p.apply(ctx, v, what.Spec); failure == nil {
+			return redirect("history"), nil
+		}
+		if what.Spec, err = p.read(ctx, v); err != nil { // the version may be another by now
 			return p, err
 		}
-		return redirect("history"), nil
+		if what.Spec == nil && errors.Is(failure, admin.ErrOtherVersion) { // the first post of a double click has applied the text
+			return redirect("history"), nil
+		}
 	}
 	if p.Survival, err = v.survival(ctx, o.Status, nil); err != nil {
 		return p, err
@@ -175,7 +204,7 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 	if len(what.Lost)+len(what.Killed)+len(what.Wishes) > 0 || what.Spec != nil {
 		p.Forecast, err = v.foresee(ctx, o.Status, what)
 	}
-	return p, err
+	return p, cmp.Or(failure, err)
 }
 
 // read returns the specification of the form if it differs from the cluster's. An empty or unedited form gets the cluster's.
@@ -184,39 +213,59 @@ func (p *plan) read(ctx context.Context, v *visit) (*spec.Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	if strings.TrimSpace(p.Text) == "" || p.unedited(ctx, v) {
-		text, err := current.YAML()
-		p.Text, p.Version = string(text), version.Number
-		return nil, err
+	p.Current = version
+	p.Theirs, p.Changes = nil, nil
+	var next *spec.Spec
+	if strings.TrimSpace(v.Q("spec")) != "" {
+		if next, err = p.edited(ctx, v, current); err != nil {
+			return nil, err
+		}
 	}
-	if p.Version, err = strconv.ParseUint(v.Q("expect"), 10, 64); err != nil {
-		return nil, fmt.Errorf("%w: expect: %q: want the number of a version", admin.ErrBadRequest, v.Q("expect"))
+	if next != nil {
+		p.Changes, p.Shown = spec.Compare(current, next), next.Digest()
 	}
-	next, err := spec.Parse([]byte(p.Text))
-	if err != nil {
+	if len(p.Changes) > 0 {
+		return next, nil
+	}
+	text, err := current.YAML()
+	p.Text, p.From, p.Theirs = string(text), version.Number, nil
+	return nil, err
+}
+
+// edited returns the text of the form, or nil if that is still the version that it was filled with. The cluster may have a later one by now.
+func (p *plan) edited(ctx context.Context, v *visit, current *spec.Spec) (next *spec.Spec, err error) {
+	if p.From, err = strconv.ParseUint(v.Q("from"), 10, 64); err != nil {
+		return nil, fmt.Errorf("%w: from: %q: want the number of a version", admin.ErrBadRequest, v.Q("from"))
+	}
+	if next, err = spec.Parse([]byte(p.Text)); err != nil {
 		return nil, fmt.Errorf("%w: %w", admin.ErrBadRequest, err)
 	}
-	if p.Changes = spec.Compare(current, next); len(p.Changes) == 0 {
+	_, filled, err := v.Client.Specifications().Version(ctx, p.From)
+	switch {
+	case errors.Is(err, admin.ErrUnknownVersion): // the version is too old to be kept
+		return next, nil
+	case err != nil:
+		return nil, err
+	case len(spec.Compare(filled, next)) == 0:
 		return nil, nil
 	}
+	p.Theirs = spec.Compare(filled, current)
 	return next, nil
 }
 
-// unedited says whether the form still has the version that it was filled with. The cluster may have a later one by now.
-func (p *plan) unedited(ctx context.Context, v *visit) bool {
-	number, badNumber := strconv.ParseUint(v.Q("expect"), 10, 64)
-	given, badText := spec.Parse([]byte(p.Text))
-	if badNumber != nil || badText != nil {
-		return false
-	}
-	_, filled, err := v.Client.Specifications().Version(ctx, number)
-	return err == nil && len(spec.Compare(filled, given)) == 0
-}
-
+// apply stores the text if the form has shown just that text, compared with the current version.
 func (p *plan) apply(ctx context.Context, v *visit, next *spec.Spec) error {
 	c, err := v.reasoned()
-	if err == nil {
-		_, err = c.Specifications().Apply(ctx, next, admin.ApplyOptions{Expect: p.Version, StopRemoved: v.Query.Has("stop-removed")})
+	switch {
+	case err != nil:
+		return err
+	case next == nil && v.Q("shown") == p.Shown: // the post is repeated
+		return nil
+	case next == nil || v.Q("shown") != p.Shown:
+		return fmt.Errorf("%w: you have edited the text after its preview. Check the new preview, and apply again", admin.ErrChanged)
+	case v.Q("expect") != strconv.FormatUint(p.Current.Number, 10):
+		return fmt.Errorf("%w: version %d came after your preview, so nothing was applied", admin.ErrOtherVersion, p.Current.Number)
 	}
+	_, err = c.Specifications().Apply(ctx, next, admin.ApplyOptions{Expect: p.Current.Number, StopRemoved: v.Query.Has("stop-removed")})
 	return err
 }

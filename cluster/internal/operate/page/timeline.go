@@ -87,7 +87,7 @@ func stagesOf(now admin.Group, outages []outage, journals []journal) []stage {
 	leader := stage{Member: e.Leader.Name + " as leader", What: "plan, commit, hear the reports", Took: e.Longest}
 	switch {
 	case e.Kind == app.Failover:
-		leader.What = "wait until " + e.From.Name + " cannot act, " + leader.What
+		leader.What = "notice the loss, wait until " + e.From.Name + " cannot act, " + leader.What
 	case e.Kind == app.Takeover && before == nil:
 		leader.What = "wait until " + e.From.Name + " has stopped, " + leader.What
 	}

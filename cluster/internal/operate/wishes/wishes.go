@@ -1,5 +1,5 @@
-// Package wishes has the operations that take several calls of the admin API. The Go API, the command line and the page share them, so
-// that all three give the same answer.
+// Package wishes has the operations that take several calls of the admin API, and the words for states that a wish explains. The Go
+// API, the command line and the page share them, so that all three give the same answer.
 package wishes
 
 import (

@@ -26,7 +26,7 @@ if (live) {
     show(false);
     ages();
   });
-  live.addEventListener("htmx:sse:error", () => show(true));
+  live.addEventListener("htmx:sse:error", (event) => event.detail.status === 403 ? location.reload() : show(true)); // the member says why
   let stream;
   live.addEventListener("htmx:sse:after:connection", (event) => stream = event.detail.connection);
   setInterval(() => {
