@@ -196,7 +196,7 @@ func (s *shop) edits(*testing.T) {
 	s.examine("conflict")
 	s.edit("/^/", "move_budget: 5\n")
 	s.do(chromedp.Click("#foresee"))
-	s.sees("#changes ul:not(:has(li + li))", "max_lost")
+	s.sees("#changes ul:not(:has(li + li + li))", "max_lost") // and resume_below, which follows it
 	s.do(chromedp.Click("[name=apply]"))
 	s.sees("h1", "History")
 	s.prints(`(?s)max_lost: 2.*move_budget: 5|move_budget: 5.*max_lost: 2`, "spec", "show")
