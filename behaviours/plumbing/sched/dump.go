@@ -24,18 +24,18 @@ const (
 
 func dumpTime(goroutines int) time.Duration { return time.Duration(goroutines) * perGoroutine }
 
-// mayDump reports whether a member can afford a dump that is not brief. That needs a calm process, and a rest since the former.
-func mayDump(takes, delay, lease time.Duration, hasRested bool) bool {
-	return takes <= lease/dumpDivisor && delay <= lease/holdDivisor && hasRested
+// mayDump reports whether a member can afford a dump that is not brief. That needs a calm process, and a pause since the former.
+func mayDump(takes, delay, lease time.Duration, isDue bool) bool {
+	return takes <= lease/dumpDivisor && delay <= lease/holdDivisor && isDue
 }
 
 // dumps has the latest dump of a gate.
 type dumps struct {
-	mu        sync.Mutex
-	text      string // empty once it serves no more
-	takenAt   time.Time
-	restUntil time.Time
-	expiry    *time.Timer
+	mu      sync.Mutex
+	text    string // empty once it serves no more
+	takenAt time.Time
+	nextAt  time.Time
+	expiry  *time.Timer
 }
 
 // IsDumpBrief reports whether StackWith would return at once. A gate that protects no lease takes any dump for brief.
@@ -53,11 +53,11 @@ func (g *Gate) StackWith(since time.Time, frames ...string) string {
 		return stack
 	}
 	isBrief, goroutines, began := g.IsDumpBrief(), runtime.NumGoroutine(), time.Now()
-	if !isBrief && !mayDump(dumpTime(goroutines), g.Delay(), g.leaseTime(), !began.Before(d.restUntil)) {
+	if !isBrief && !mayDump(dumpTime(goroutines), g.Delay(), g.leaseTime(), !began.Before(d.nextAt)) {
 		return ""
 	}
 	d.text, d.takenAt = dump(goroutines, isBrief), began
-	d.restUntil = began.Add(restPerLook * max(time.Since(began), dumpTime(goroutines)))
+	d.nextAt = began.Add(restPerLook * max(time.Since(began), dumpTime(goroutines)))
 	if d.expiry == nil {
 		d.expiry = time.AfterFunc(dumpServes, d.forget)
 	}

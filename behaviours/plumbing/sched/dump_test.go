@@ -11,16 +11,16 @@ func TestNoDumpEndangersTheLease(t *testing.T) {
 	for name, c := range map[string]struct {
 		goroutines   int
 		delay, lease time.Duration
-		isTired      bool
+		isEarly      bool
 		want         bool
 	}{
 		"many goroutines":               {goroutines: 15_000, lease: 10 * time.Second, want: true},
 		"too many":                      {goroutines: 50_000, lease: 10 * time.Second},
 		"too many for the short timing": {goroutines: 2000, lease: time.Second},
 		"a busy process":                {goroutines: 15_000, delay: time.Second, lease: 10 * time.Second},
-		"right after another dump":      {goroutines: 15_000, lease: 10 * time.Second, isTired: true},
+		"right after another dump":      {goroutines: 15_000, lease: 10 * time.Second, isEarly: true},
 	} {
-		if got := mayDump(dumpTime(c.goroutines), c.delay, c.lease, !c.isTired); got != c.want {
+		if got := mayDump(dumpTime(c.goroutines), c.delay, c.lease, !c.isEarly); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
@@ -46,11 +46,11 @@ func TestOneDumpServesAllHangs(t *testing.T) {
 			t.Errorf("the dump for two hangs was taken after %v", g.dumps.takenAt.Sub(since))
 		}
 		if finds(time.Now(), "hangsSecond") {
-			t.Error("a later hang has got the old dump, or a new one without a rest")
+			t.Error("a later hang has got the old dump, or a new one without a pause")
 		}
 		time.Sleep(time.Second)
 		if !finds(time.Now(), "hangsSecond") {
-			t.Error("a later hang has got no dump after the rest")
+			t.Error("a later hang has got no dump after the pause")
 		}
 		time.Sleep(2 * dumpServes)
 		g.dumps.mu.Lock()
