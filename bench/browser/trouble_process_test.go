@@ -199,7 +199,7 @@ func (s *shop) edits(*testing.T) {
 	s.sees("#changes ul:not(:has(li + li + li))", "max_lost") // and resume_below, which follows it
 	s.do(chromedp.Click("[name=apply]"))
 	s.sees("h1", "History")
-	s.prints(`(?s)max_lost: 2.*move_budget: 5|move_budget: 5.*max_lost: 2`, "spec", "show")
+	s.prints(`move_budget: .5.\nmax_lost: 2`, "spec", "show")
 }
 
 func (s *shop) forecasts(t *testing.T) {
@@ -243,7 +243,7 @@ func (s *shop) trouble(t *testing.T) {
 	s.sees("#member-b1 h2 .warn", "blocked")
 	s.sees("#unit-mail .warn", "halted")
 	s.sees("#wishes .warn", "in force")
-	s.prints(`(?s)b1 +\S+ +blocked.*mail .* halted`, "status")
+	s.prints(`(?s)b1 +\S+ +up +\w+,blocked.*mail .* idle \(halted\)`, "status")
 	s.prints(`halt mail +in force`, "wishes")
 	s.open("history?unit=pear")
 	s.sees("[role=alert]", "unknown group")

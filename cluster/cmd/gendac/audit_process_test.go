@@ -24,15 +24,15 @@ func TestTheAuditOutlivesTheMemberThatTookTheCall(t *testing.T) {
 	s.must(t, "b1", "pause", "--reason", "upgrade", "--wait", "0s")
 	// The wish has its caller at once. What was only a call is seen elsewhere a little later.
 	s.told(t, "a1", "pause", "ok", "upgrade", whoAsks())
-	s.told(t, "a1", "Dictionary/Store eur", "ok", "a new price", whoAsks())
+	s.told(t, "a1", "dict put eur", "ok", "a new price", whoAsks())
 	s.running["b1"].Signal(syscall.SIGKILL)
 	s.running["b1"].Exit(2 * time.Minute)
-	s.told(t, "a1", "b1 ", "Dictionary/Store eur", "ok", "a new price", whoAsks())
+	s.told(t, "a1", "b1 ", "dict put eur", "ok", "a new price", whoAsks())
 	s.start(t, "b1")
 	s.ready(t, "b1")
 	s.must(t, "w1", "stop", "--reason", "a new kernel")
 	s.running["w1"].Exit(2 * time.Minute)
-	s.told(t, "b1", "w1 ", "Member/Stop in order", "ok", "a new kernel", whoAsks())
+	s.told(t, "b1", "w1 ", "stop in order", "ok", "a new kernel", whoAsks())
 	if all := s.must(t, "a1", "audit", "--json"); strings.Contains(all, "secret") {
 		t.Errorf("the audit has values: %s", all)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
-	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -102,7 +101,7 @@ func printMembers(out io.Writer, f form, asked string, all []memberJSON) error {
 			asked = append(asked, fmt.Sprintf("%s (%d)", w.What.Command(), w.ID))
 		}
 		cells := []string{
-			m.Name, was(wishes.MemberState(m.Member, m.Wishes), m.Last), clock(m.Since), part(m.Member, leader), fmt.Sprint(m.Active), fmt.Sprint(m.Standby), orDash(m.Program),
+			m.Name, was(m.State, m.Last), clock(m.Since), part(m.Member, leader), fmt.Sprint(m.Active), fmt.Sprint(m.Standby), orDash(m.Program),
 			orDash(strings.Join(asked, ", ")),
 		}
 		if described {

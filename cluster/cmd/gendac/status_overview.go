@@ -84,6 +84,22 @@ func knownWishes(ctx context.Context, c admin.Client) []model.Wish {
 	return all
 }
 
+// partOf is the part of a member in the election, and the wish that keeps it empty. Its state stays "up", for which scripts wait.
+func (o overview) partOf(m admin.Member) string {
+	if state := wishes.MemberState(m, o.wishes); state != m.State {
+		return part(m, o.Status.Leader) + "," + state
+	}
+	return part(m, o.Status.Leader)
+}
+
+// phaseOf is the phase of a unit, and the wish that explains it.
+func phaseOf(g admin.Group, known []model.Wish) string {
+	if state := wishes.UnitState(g, known); state != g.Phase {
+		return g.Phase + " (" + state + ")"
+	}
+	return orDash(g.Phase)
+}
+
 // statusJSON is a status as programs get it. It has the same fields however many units there are, and not the units themselves.
 type statusJSON struct {
 	admin.Status
@@ -155,7 +171,7 @@ func printOverview(w io.Writer, o overview) error {
 	fmt.Fprintln(t, "\nMEMBER\tSTATE\tPART\tACTIVE\tSTANDBY")
 	for i, l := range o.Members {
 		m := o.Status.Members[i]
-		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", l.Member, was(wishes.MemberState(m, o.wishes), m.Last), part(m, o.Status.Leader), l.Active, l.Standby)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", l.Member, was(m.State, m.Last), o.partOf(m), l.Active, l.Standby)
 	}
 	if err := t.Flush(); err != nil || o.Units == 0 {
 		return err

@@ -29,12 +29,12 @@ func printStatus(w io.Writer, o overview) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "\nMEMBER\tADDRESS\tSTATE\tPART\tLOG\tINCARNATION")
 	for _, m := range s.Members {
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, orDash(m.Addr), was(wishes.MemberState(m, o.wishes), m.Last), part(m, s.Leader), progress(m), incarnation(m.Incarnation))
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, orDash(m.Addr), was(m.State, m.Last), o.partOf(m), progress(m), incarnation(m.Incarnation))
 	}
 	fmt.Fprintln(t, "\nGROUP\tACTIVE\tSTANDBY\tEPOCH\tSTART\tPHASE\tSINCE\tLAST OUTAGE")
 	for _, g := range s.Groups {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", g.Name, was(orDash(g.Active), g.Lost), orDash(strings.Join(g.Standby, ",")), g.Epoch,
-			orDash(wishes.Spelled(g.Start)), orDash(wishes.UnitState(g, o.wishes)), clock(g.ActiveSince), lastOutage(o.moved[g.Name]))
+			orDash(wishes.Spelled(g.Start)), phaseOf(g, o.wishes), clock(g.ActiveSince), lastOutage(o.moved[g.Name]))
 	}
 	if err := t.Flush(); err != nil || len(s.Instances) == 0 {
 		return err

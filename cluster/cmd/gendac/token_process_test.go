@@ -26,7 +26,7 @@ func TestATokenIsGoodAtEveryMember(t *testing.T) {
 	if said := s.must(t, "b1", "token", "revoke", "screen"); said != "token screen: revoked\n" {
 		t.Errorf("revoked: %q", said)
 	}
-	s.told(t, "a1", "b1 ", "Tokens/Revoke screen", "ok") // a1 has heard of everything before, too
+	s.told(t, "a1", "b1 ", "token revoke screen", "ok") // a1 has heard of everything before, too
 	t.Setenv("GENDAC_TOKEN", secret)
 	if status, _, stderr := s.ask(t, "a1", "status"); status != exitRun || !strings.Contains(stderr, "a token is needed") {
 		t.Errorf("after it was revoked: %d %s", status, stderr)

@@ -66,7 +66,7 @@ func printUnits(ctx context.Context, c admin.Client, what admin.Selection, out i
 		}
 		listed++
 		columns(t, f, []string{
-			u.Name, was(orDash(u.Active), u.Lost), orDash(strings.Join(u.Standby, ",")), orDash(wishes.UnitState(u.Group, known)), clock(u.ActiveSince),
+			u.Name, was(orDash(u.Active), u.Lost), orDash(strings.Join(u.Standby, ",")), phaseOf(u.Group, known), clock(u.ActiveSince),
 		}, fmt.Sprint(u.Epoch), orDash(wishes.Spelled(u.Start)), behind(u), lastOutage(u.Moved), failures(u))
 	}
 	if listed == 0 && !f.data() {
