@@ -20,6 +20,8 @@ func (hooks) Thin(parts ...hook.Part) Option { return thinWith(parts...) }
 
 func (hooks) Logger(logger *slog.Logger) Option { return warningsTo(logger) }
 
+func (hooks) DefaultTotal(n int) Option { return func(s *settings) { s.defaultTotal = uint64(n) } }
+
 func (hooks) EntityLayout(l entitydata.Layout) Option { return entityLayout(l) }
 
 func (hooks) EntityData(d *Dict) entitydata.Remote { return d.entityData() }

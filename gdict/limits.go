@@ -21,7 +21,7 @@ const (
 	// Every replica holds the whole dictionary in memory. With the garbage of its changes it needs about twice that, and
 	// three times while a snapshot from the leader replaces it. Choose MaxTotal so that the smallest member has three
 	// times as much memory; when the dictionary reaches it, writes fail with a *LimitError instead of a member running
-	// out of memory.
+	// out of memory. On a member of a cluster, the default is at most a quarter of that member's memory.
 	DefaultMaxTotal = 1 << 30
 	// DefaultMaxOps is how many conditions and operations, of both branches together, a transaction may have.
 	DefaultMaxOps = 128
@@ -64,6 +64,8 @@ type settings struct {
 	parts     []hook.Part  // of a thin dictionary
 	logger    *slog.Logger // likewise
 	layout    entitydata.Layout
+
+	defaultTotal uint64 // the room beside the reserve, unless MaxTotal is given
 }
 
 // limits are part of the log: all members must decide about a command by the same limits.
@@ -115,13 +117,14 @@ func limitTo(what string, n int, field func(*limits) *uint64) Option {
 }
 
 func settingsOf(given []Option) settings {
-	s := settings{limits: limits{
-		key: DefaultMaxKey, value: DefaultMaxValue, total: DefaultMaxTotal,
+	s := settings{defaultTotal: DefaultMaxTotal, limits: limits{
+		key: DefaultMaxKey, value: DefaultMaxValue,
 		ops: DefaultMaxOps, txn: DefaultMaxTxn, sessions: DefaultMaxSessions, owners: DefaultMaxOwners,
 	}}
 	for _, set := range given {
 		set(&s)
 	}
+	s.total = cmp.Or(s.total, min(s.defaultTotal+s.reserve, DefaultMaxTotal))
 	if s.reserve >= s.total {
 		panic(fmt.Sprintf("gdict: a reserve of %d bytes, which is not less than the %d of the dictionary", s.reserve, s.total))
 	}

@@ -10,6 +10,9 @@ import (
 )
 
 // A Config bounds the entities of a group. A field that is zero has its default.
+//
+// Besides, all groups of a member share its memory. Live entities get a quarter, beyond which the least recently used are passivated. The
+// requests that wait for entities get an eighth, beyond which callers get process.ErrOverload.
 type Config struct {
 	Idle     time.Duration // an entity without a call, cast or durable message for so long is passivated, even if it has timers; default 2 minutes
 	Max      int           // entities of one unit: a further one passivates the least recently used; default 100,000

@@ -44,6 +44,7 @@ type job struct {
 	began  time.Duration      // when it was opened
 	ctx    context.Context    // nil until the actor asks for it
 	cancel context.CancelFunc // of ctx
+	cost   int64              // the bytes that slot.charge has counted for the job
 
 	// These belong to the goroutine of the slot.
 	entity    *Entity

@@ -3,6 +3,7 @@ package entity
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/entity/internal/moving"
@@ -26,6 +27,10 @@ type localGroup struct {
 	drifts driftWatch
 	types  usedTypes
 	tooNew sighting // the latest ErrTooNew
+
+	work    atomic.Int64 // bytes: see budget
+	evicted sighting     // the latest eviction for the budget
+	refused sighting     // the latest refusal for the budget
 
 	mu    sync.Mutex
 	units map[int]*unit // by copy

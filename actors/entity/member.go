@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/entity/internal/delivery"
 	"github.com/gendac/gendac/actors/plumbing/entityhost"
+	"github.com/gendac/gendac/behaviours/plumbing/memory"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -19,6 +20,7 @@ type member struct {
 	observer atomic.Pointer[entityhost.Observer]
 	runnable runQueue
 	solo     delivery.SoloTurn
+	budget   budget
 
 	// These are guarded by members.mu.
 	groups map[string]*localGroup // by group
@@ -44,6 +46,7 @@ func withMember(system *actor.ActorSystem, f func(*member)) {
 	if m == nil {
 		m = &member{system: system, groups: map[string]*localGroup{}, stuck: map[Address][]stuckActor{}}
 		m.runnable.lane.Gate = process.GateOf(system)
+		m.budget.setLimits(memory.Limit())
 		members.all[system] = m
 	}
 	f(m)
@@ -65,6 +68,7 @@ func (u *unit) quit() {
 		if len(local.units) == 0 {
 			local.end()
 			delete(m.groups, u.group)
+			m.listGroups()
 		}
 	})
 }

@@ -44,6 +44,8 @@ type slot struct {
 	at       time.Duration // of its latest message
 	leftAt   time.Duration // when it was told to leave; 0: not yet
 	watchAt  int           // 1 + its index in unit.watched; 0: it is not there
+	weight   int64         // the bytes that the slot counts in budget.live while it has a place
+	waiting  int64         // the bytes that its jobs count in localGroup.work
 	busy     bool          // it runs, or is in the run queue
 	dirty    bool          // a call has been answered from outside of a turn, or is overdue
 	mail     bool          // a durable message may be due
@@ -81,6 +83,7 @@ func (s *slot) unlist() {
 	if s.place != nil {
 		s.unit.used.Remove(s.place)
 		s.place = nil
+		s.unit.member.budget.live.Add(-s.weight)
 	}
 }
 

@@ -18,7 +18,9 @@ func (t task) isNone() bool { return t.what == turn.Rest && t.mailbox == nil }
 // run performs tasks until there is none. Meanwhile the calling goroutine is that of the slot.
 func (s *slot) run() {
 	hasReturned := false
+	s.unit.local.work.Add(stackCost)
 	defer func() {
+		s.unit.local.work.Add(-stackCost)
 		if !hasReturned {
 			s.exited()
 		}
@@ -26,6 +28,7 @@ func (s *slot) run() {
 	for s.perform(s.next()) {
 	}
 	hasReturned = true
+	s.unit.member.budget.trim()
 }
 
 // perform returns false if there was nothing to do.
@@ -95,8 +98,10 @@ func (s *slot) next() task {
 		return t
 	}
 	s.busy = false
+	s.reweigh()
 	if !awaitsActor && len(s.open) == 0 {
 		u.unwatch(s)
+		s.discharge(s.waiting)
 	}
 	if e == nil {
 		u.close(s)

@@ -46,6 +46,7 @@ func statsOf(system *actor.ActorSystem) []entityhost.GroupStats {
 		addOutcomes(of(local.group), local.tally.Report())
 		of(local.group).StateDrifts = local.drifts.trouble()
 		of(local.group).StateTooNew = local.tooNew.trouble()
+		of(local.group).Evicted, of(local.group).Refused = local.evicted.trouble(), local.refused.trouble()
 		of(local.group).TypeChanged = local.types.changed.trouble()
 	}
 	all := make([]entityhost.GroupStats, 0, len(groups))

@@ -88,6 +88,7 @@ func (u *unit) use(s *slot) {
 	case s.leaving.Load() || s.abandoned.Load():
 	case s.place == nil:
 		s.place = u.used.PushBack(s)
+		u.member.budget.live.Add(s.weight)
 	default:
 		u.used.MoveToBack(s.place)
 	}
@@ -124,13 +125,21 @@ func (u *unit) newSlot(key string) (*slot, *refusal) {
 }
 
 func (u *unit) makeRoom() bool {
+	s := u.leastRecentlyUsed()
+	if s != nil {
+		s.evict()
+	}
+	return s != nil
+}
+
+// leastRecentlyUsed returns the first idle slot, or nil if all of the oldest are busy.
+func (u *unit) leastRecentlyUsed() *slot {
 	for place, i := u.used.Front(), 0; place != nil && i < atOnce; place, i = place.Next(), i+1 {
 		if s := place.Value.(*slot); s.watchAt == 0 {
-			s.evict()
-			return true
+			return s
 		}
 	}
-	return false
+	return nil
 }
 
 // forget drops what the unit has of a job that is over.
@@ -141,11 +150,13 @@ func (u *unit) forget(j *job) {
 	if j.cancel != nil {
 		j.cancel()
 	}
+	j.slot.discharge(j.cost)
 }
 
 // remove takes a slot out of the unit.
 func (u *unit) remove(s *slot) {
 	s.unlist()
+	s.discharge(s.waiting)
 	u.unwatch(s)
 	u.returnPermit(s)
 	if u.slots[s.key] == s {

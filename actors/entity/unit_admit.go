@@ -50,7 +50,11 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 	defer u.mu.Unlock()
 	s := u.slots[string(key)]
 	var r *refusal
+	if treatment == nil && !j.isLate && j.name != operationType {
+		r = u.checkRoom(s)
+	}
 	switch {
+	case r != nil:
 	case j.isLate:
 		s, r = u.lateSlotOf(string(key))
 	case s == nil || s.leaving.Load():
@@ -73,6 +77,7 @@ func (u *unit) admit(key []byte, j *job) *refusal {
 		return failed(fmt.Errorf("%w: the queue of the entity is full (Config.Queue is %d)", process.ErrOverload, waiting))
 	}
 	j.slot = s
+	s.charge(j)
 	s.queue, s.at = append(s.queue, j), j.came
 	u.use(s)
 	s.wake()

@@ -106,6 +106,7 @@ func (u *unit) join(mayFollowDeath bool) {
 	withMember(u.system, func(m *member) {
 		if m.groups[u.group] == nil {
 			m.groups[u.group] = startLocalGroup(u.group, u.Config, u.dict)
+			m.listGroups()
 		}
 		u.member, u.local = m, m.groups[u.group]
 		u.conn.ReportTo(u.local.monitor)

@@ -114,6 +114,7 @@ func (u *unit) abandon(s *slot) abandonment {
 	successor.leaving.Store(s.leaving.Load())
 	for _, j := range queue {
 		j.slot = successor
+		successor.charge(j)
 	}
 	u.slots[s.key] = successor
 	u.use(successor)

@@ -34,6 +34,7 @@ func (s *shell) machine() process.Machine[*core, input, effect] {
 		forgetAfter: s.group.cfg.ForgetAfter, preferAfter: s.group.cfg.PreferAfter, isWitness: s.group.cfg.Witness,
 		repeatable: s.group.cfg.Repeatable, awaitsTiming: s.group.cfg.AwaitTiming, skew: s.group.cfg.ClockSkew,
 	}
+	s.group.kept = nil // the core lets go of it when it has resumed
 	settings.queuesCallbacks = s.callbacks.enabled
 	settings.keepsLedger, settings.optional, settings.raftLog = s.steward.enabled(), s.group.cfg.Optional, raftLogger{to: s.group.cfg.Logger}
 	if s.group.hub != nil {

@@ -31,6 +31,7 @@ func (c *core) take(ev event) {
 	case started:
 		if c.kept != nil {
 			c.resume(c.kept)
+			c.kept = nil // its entries would stay in memory after the log has dropped them
 		} else {
 			c.askToJoin()
 		}

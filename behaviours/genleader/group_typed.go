@@ -11,6 +11,8 @@ import (
 // typedGroup implements ledger.Group.
 type typedGroup struct{ callCounter }
 
+func (t typedGroup) Cast(msg any) { t.group.Cast(msg) }
+
 func (t typedGroup) Time() time.Time {
 	if at := t.group.clock.Time(time.Now()); !at.IsZero() {
 		return at

@@ -24,6 +24,8 @@ type Checkup struct {
 	Certificate string   `json:"certificate,omitempty"` // what is wrong with it
 	Unlinked    []string `json:"unlinked,omitempty"`    // members to which it has no link
 
+	Memory Memory `json:"memory,omitzero"` // zero from a release up to 0.8
+
 	// LeaseMargin is the least that was left of its lease in the last minute.
 	LeaseMargin time.Duration `json:"lease_margin_ns"`
 	// AdvisedLease and TimingAdvice are set if the timing is too short for the delays that it has measured.
@@ -32,6 +34,20 @@ type Checkup struct {
 
 	// Alarms are those that only this member knows of, such as an instance that keeps restarting there.
 	Alarms []Alarm `json:"alarms,omitempty"`
+}
+
+// Memory is a member's memory and the budgets that derive from it, in bytes.
+type Memory struct {
+	Bytes      uint64 `json:"bytes"`
+	Source     string `json:"source"`     // "GOMEMLIMIT", "cgroup", "machine", or "assumed" if the platform tells nothing
+	Dictionary uint64 `json:"dictionary"` // the cluster's dictionary, while this member leads
+	Entities   uint64 `json:"entities"`   // all live entities
+	Waiting    uint64 `json:"waiting"`    // the messages that wait for instances; the requests to entities get as much again
+	State      uint64 `json:"state"`      // the default for the state of each leader behaviour
+}
+
+func memoryIn(m *adminv1.Memory) Memory {
+	return Memory{Bytes: m.GetBytes(), Source: m.GetSource(), Dictionary: m.GetDictionary(), Entities: m.GetEntities(), Waiting: m.GetWaiting(), State: m.GetState()}
 }
 
 // Examine collects a Checkup from every member, or from the named ones, as the doctor does. It fails as Status does.
@@ -44,6 +60,7 @@ func (c Client) Examine(ctx context.Context, only ...string) ([]Checkup, error) 
 			Program: m.GetProgram(), Spec: m.GetSpec(), Timing: m.GetTiming(), DiskFree: m.GetDiskFree(), DiskSize: m.GetDiskSize(),
 			Certificate: m.GetCertificate(), Unlinked: m.GetUnlinked(), LeaseMargin: m.GetLeaseMargin().AsDuration(),
 			AdvisedLease: m.GetAdvisedLease().AsDuration(), TimingAdvice: m.GetTimingAdvice(), Alarms: alarmStatusesIn(m.GetAlarms()),
+			Memory: memoryIn(m.GetMemory()),
 		})
 	}
 	return all, err

@@ -56,6 +56,8 @@ const (
 	AlarmMessageStranded  = "message-stranded"
 	AlarmEntityStuck      = "entity-stuck"
 	AlarmIDsCutShort      = "ids-cut-short"
+	AlarmEntitiesEvicted  = "entities-evicted"
+	AlarmMemoryShort      = "memory-short"
 	AlarmStoreFailing     = "store-failing"
 	AlarmStoreLostWrites  = "store-lost-writes"
 	AlarmGroupFailing     = "group-failing"
@@ -170,6 +172,8 @@ var alarmKinds = []AlarmKind{
 	{Name: AlarmMessageStranded, Severity: Warning},
 	{Name: AlarmEntityStuck, Severity: Warning},
 	{Name: AlarmIDsCutShort, Severity: Warning},
+	{Name: AlarmEntitiesEvicted, Severity: Notice},
+	{Name: AlarmMemoryShort, Severity: Warning},
 	{Name: AlarmStoreFailing, Severity: Critical, StopsRollout: true},
 	{Name: AlarmStoreLostWrites, Severity: Critical, NeedsOperator: true},
 	{Name: AlarmGroupFailing, Severity: Critical, Remedy: "correct the group's behaviour or its storage; a declared group restarts by itself, and any other with its member"},

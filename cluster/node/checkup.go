@@ -37,6 +37,7 @@ func (n *Node) checkup(ctx context.Context) admin.Checkup {
 	c := admin.Checkup{
 		Member: n.cfg.Name, Program: record.NewProgram(nil, false).Version, Spec: n.core.Specification().Number, Timing: n.core.Specification().Spec.Timing.OfLeases(),
 		Alarms: n.core.Findings(), Certificate: n.certificateProblem(), LeaseMargin: n.telemetry.LeaseMargin(n.core.Group().Lease()),
+		Memory: n.budgets(),
 	}
 	c.Alarms = slices.Concat(c.Alarms, n.restartAlarms(ctx), trustAlarms(n.remoting.Keys(), n.cfg.TrustNetwork))
 	if n.cfg.DataDir != "" {

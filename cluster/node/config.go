@@ -89,7 +89,7 @@ type Config struct {
 	// remote, start that first. Default: a new system. See docs/behaviours/guide-system.md.
 	System *actor.ActorSystem
 	// MaxDictionary bounds the dictionary, in bytes as gdict.MaxTotal counts them, while this member leads; default 1 GiB,
-	// or a quarter of GOMEMLIMIT if that is less.
+	// or a quarter of the member's memory if that is less. That memory is the least of GOMEMLIMIT, its cgroup's limit, and its machine's.
 	MaxDictionary int
 	// AgentCheck is the host:port at which HAProxy's agent checks are answered; empty for none. See docs/operate/balancers.md.
 	AgentCheck string

@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/memory"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/gdict"
+	"github.com/gendac/gendac/gdict/plumbing/dicthost"
 )
 
 const (
@@ -50,7 +52,7 @@ func (n *Node) OpenDict(name string, options ...gdict.Option) (*gdict.Dict, *gen
 	if strings.HasPrefix(name, reservedGroups) {
 		return nil, nil, &Error{"Dict", name, "names that begin with " + reservedGroups + " are the cluster's own"}
 	}
-	dict := gdict.New(options...)
+	dict := gdict.New(append([]gdict.Option{dicthost.DefaultTotal(dictionaryLimit(0, memory.Limit()))}, options...)...)
 	group, err := n.core.Groups.Open(name, genleader.Config{Behaviour: dict.Behaviour()}, func(g *genleader.Group) { dict.Attach(g) })
 	if err != nil {
 		return nil, nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/tail"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/memory"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly"
@@ -90,6 +91,7 @@ func Start(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, &Error{"Spec", cfg.Spec.Cluster, err.Error()}
 	}
+	memory.PaceCollector()
 	n := &Node{cfg: cfg, survivors: outlived}
 	n.keepLog()
 	if n.telemetry, err = recorder.New(cfg.Telemetry, cfg.Spec, cfg.Name, n.cfg.Logger); err != nil {
@@ -103,7 +105,7 @@ func Start(cfg Config) (*Node, error) {
 	n.core = assembly.New(assembly.Config{
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
-		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memoryLimit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
+		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memory.Limit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
 		Lenient: lenientSpecifications(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 		IsSystemShared: cfg.System != nil,
 	})
@@ -134,7 +136,7 @@ func (n *Node) hooks() assembly.Hooks {
 		Leader: func(c *leader.Config) { c.Observe = n.telemetry.Hooks.Turned },
 		Alarms: func() []admin.Alarm {
 			strain := fitness.StrainAlarms(process.GateOf(n.system).Strain())
-			return n.added.after(slices.Concat(strain, n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(time.Now()), n.namesakes.alarms(n.cfg.now())))
+			return n.added.after(slices.Concat(strain, n.memoryAlarms(), n.certificateAlarms(), n.balancers.alarms(), n.directory.alarms(), n.survivors.alarms(time.Now()), n.namesakes.alarms(n.cfg.now())))
 		},
 		Leaving: n.audit.leave, Closing: n.closeServices, Closed: n.closeLinks,
 	}

@@ -30,6 +30,8 @@ type GroupStats struct {
 	StateTooNew                              Trouble // a key has failed with entity.ErrTooNew
 	IDsCutShort                              Trouble // request ids are erased early, for lack of room in the dictionary
 	TypeChanged                              Trouble // an actor of entity.OfProps would misread its state or a durable message
+	Evicted                                  Trouble // entities are passivated early, for lack of memory
+	Refused                                  Trouble // requests are refused, for lack of memory
 
 	// Recent counts the outcomes of the last ten seconds, or of up to a minute if there are few. RecentFailed counts the failures among them.
 	Recent, RecentFailed int

@@ -31,6 +31,8 @@ type behaviour[S, Req, Reply any] struct {
 	unknown   unknownFields
 	history   history
 	repeats   repeats
+	gauge     gauge
+	whenFull  func(Req) bool // may be nil
 
 	mu    sync.RWMutex
 	state *S
@@ -106,6 +108,7 @@ func (b *behaviour[S, Req, Reply]) FromLeader(e *genleader.Election, msg []byte)
 	if b.history.needsCheckpoint() {
 		b.tryCheckpoint()
 	}
+	b.watchSize()
 	return result
 }
 

@@ -145,6 +145,7 @@ func (b *behaviour[S, Req, Reply]) Restore(r io.Reader) (install func(), err err
 		b.hasAppliedInPart = false
 		b.attendance.reset(b.agenda.Waiters)
 		b.history.begin(lines)
+		b.gauge.measure(lines)
 		b.repeats.latest = failedRequest{}
 	}, nil
 }

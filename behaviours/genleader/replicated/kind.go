@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/genleader/internal/grouptime"
+	"github.com/gendac/gendac/behaviours/plumbing/memory"
 )
 
 // A Kind is a genleader.Kind with Go types. Its methods take the actor system of a member, and work alike on servers and thin members.
@@ -20,9 +21,14 @@ type Kind[S, Req, Reply any] struct {
 	// Accept consents to changes of the state's or the request's type that would keep a member from being ready. The alarm type-changed
 	// names each entry. Set it before the member starts.
 	Accept []string
+	// MaxState bounds the state, in bytes of JSON with its timers and waiters. The default is a sixteenth of the member's memory. The leader's
+	// limit counts: beyond it, calls fail with ErrFull and casts are dropped, except as WhenFull allows. The size is measured only now and
+	// then, so the state can get somewhat larger. A negative value is no limit. Set it before the member starts.
+	MaxState int
 
 	versions  []version[S, Req, Reply]
 	onDown    func(genleader.Member) Req
+	whenFull  func(Req) bool
 	questions map[string]answerer[S]
 }
 
@@ -66,6 +72,7 @@ func newKind[S, Req, Reply any](name string) *Kind[S, Req, Reply] {
 	k.Kind = genleader.Of(name, func() genleader.Behaviour {
 		b := newBehaviour(k.versions, k.onDown)
 		b.questions, b.consents = k.questions, k.Accept
+		b.gauge.limit, b.whenFull = cmp.Or(k.MaxState, int(memory.Limit().State())), k.whenFull
 		return b
 	})
 	return k
@@ -79,6 +86,13 @@ func newKind[S, Req, Reply any](name string) *Kind[S, Req, Reply] {
 // Call OnDown before the member starts. It returns k.
 func (k *Kind[S, Req, Reply]) OnDown(request func(who genleader.Member) Req) *Kind[S, Req, Reply] {
 	k.onDown = request
+	return k
+}
+
+// WhenFull says which requests are still applied while the state is beyond MaxState: those that make room. The requests of timers, of OnDown
+// and of callers that give up always are. Call WhenFull before the member starts. It returns k.
+func (k *Kind[S, Req, Reply]) WhenFull(allows func(request Req) bool) *Kind[S, Req, Reply] {
+	k.whenFull = allows
 	return k
 }
 

@@ -60,6 +60,15 @@ func (b *behaviour[S, Req, Reply]) accept(caller genleader.Member, msg []byte) (
 	return msg, err
 }
 
+// refusal returns why a broadcast that accept has made for a caller is kept out of the log.
+func (b *behaviour[S, Req, Reply]) refusal(msg []byte) error {
+	body := parseBroadcast(msg).body
+	if err := b.checkRoom(body); err != nil {
+		return err
+	}
+	return b.repeats.refusal(body)
+}
+
 // undelivered returns the waiter whose answer has not arrived, if a caller's message says that, and otherwise zero.
 func undelivered(msg []byte) (index uint64) {
 	if body, is := bytes.CutPrefix(msg, undeliveredCall[:]); is {
@@ -78,7 +87,7 @@ func (b *behaviour[S, Req, Reply]) HandleLeaderCall(e *genleader.Election, from 
 	if err != nil {
 		return genleader.Reply([]byte(err.Error()))
 	}
-	if err := b.repeats.refusal(parseBroadcast(msg).body); err != nil {
+	if err := b.refusal(msg); err != nil {
 		var none Reply
 		return genleader.Reply(b.result(thinCall, none, err))
 	}
@@ -88,7 +97,7 @@ func (b *behaviour[S, Req, Reply]) HandleLeaderCall(e *genleader.Election, from 
 func (b *behaviour[S, Req, Reply]) HandleLeaderCast(e *genleader.Election, msg []byte) genleader.Answer {
 	msg, err := b.accept(genleader.Member{}, msg)
 	if err == nil {
-		err = b.repeats.refusal(parseBroadcast(msg).body)
+		err = b.refusal(msg)
 	}
 	if err != nil {
 		e.Logger().Warn("dropped a cast", slog.Any("err", err))

@@ -34,7 +34,7 @@ func (p *panics) notePanic(version int, index uint64, value any) {
 	p.series.Store(&panicSeries{version, s.count + 1, time.Now(), cmp.Or(s.text, fmt.Sprintf("entry %d: %.200q", index, fmt.Sprint(value)))})
 }
 
-func (p *panics) Trouble(version int) error {
+func (p *panics) trouble(version int) error {
 	if s := p.running(version); s.count >= panicsToShow {
 		return fmt.Errorf("version %d of its function keeps panicking, as at %s", version, s.text)
 	}

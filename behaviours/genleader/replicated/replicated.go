@@ -24,6 +24,7 @@
 // messages. A snapshot keeps a pointer, map or slice that is in several places of the state. Overlapping pieces of a []byte become copies. Any
 // other overlap, such as a pointer into a slice, leaves the state without a snapshot: backups fail and no member can join, with the cause in
 // View.Problem, until a request repairs it. A snapshot is encoded in the group's turn, so keep the state to some megabytes; package gdict is for more.
+// Kind.MaxState is its limit.
 package replicated
 
 import (

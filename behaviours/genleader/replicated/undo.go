@@ -45,6 +45,9 @@ const (
 func (h *history) begin(checkpoint encoded) {
 	h.checkpoint = checkpoint
 	h.entries, h.messages = h.entries[:0], h.messages[:0]
+	if cap(h.messages) > 2*leastSize { // the state may have shrunk since
+		h.entries, h.messages = nil, nil
+	}
 	h.work, h.size = 0, 0
 }
 
@@ -73,6 +76,7 @@ func (b *behaviour[S, Req, Reply]) checkpoint() (encoded, error) {
 	b.history.checkpointTook = time.Since(began)
 	if err == nil {
 		b.history.begin(present)
+		b.gauge.measure(present)
 	}
 	return present, err
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"go.etcd.io/raft/v3/raftpb"
@@ -278,6 +279,7 @@ type memoryDisk struct {
 	id     uint64
 	mu     sync.Mutex
 	stored genleader.Stored
+	loaded weak.Pointer[genleader.Stored] // what the latest Load has returned
 }
 
 func (d *memoryDisk) ID() uint64 { return d.id }
@@ -288,6 +290,7 @@ func (d *memoryDisk) Load() (*genleader.Stored, error) {
 	defer d.mu.Unlock()
 	stored := d.stored
 	stored.Entries = slices.Clone(stored.Entries)
+	d.loaded = weak.Make(&stored)
 	return &stored, nil
 }
 

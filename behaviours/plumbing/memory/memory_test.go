@@ -2,6 +2,7 @@ package memory
 
 import (
 	"math"
+	"runtime/debug"
 	"testing"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -24,6 +25,23 @@ func TestTheMemoryIsTheLeastOfItsLimits(t *testing.T) {
 	} {
 		if got := least(c.ofRuntime, c.cgroup, c.machine); got != c.want {
 			t.Errorf("%+v, want %+v", got, c.want)
+		}
+	}
+}
+
+func TestTheCollectorLearnsOfTheLimitUnlessSomebodyHasChosen(t *testing.T) {
+	const unset, chosen = math.MaxInt64, 1 << 50
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(unset))
+	size := Limit()
+	for _, c := range []struct {
+		variable     string
+		before, want int64
+	}{{"", unset, size.ofRuntime()}, {"off", unset, unset}, {"", chosen, chosen}} {
+		t.Setenv("GOMEMLIMIT", c.variable)
+		debug.SetMemoryLimit(c.before)
+		PaceCollector()
+		if got := debug.SetMemoryLimit(-1); got != c.want || Limit() != size {
+			t.Errorf("%+v: the collector has %d, and the budgets %+v", c, got, Limit())
 		}
 	}
 }

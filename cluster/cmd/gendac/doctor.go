@@ -26,7 +26,8 @@ that do not answer or have no link to each other, clocks that differ, disks that
 members with another program, specification or lease timing than the others, units that are down or keep restarting, a full
 dictionary, labels or services that cannot be written, the alarms of each member, and those of the leader that are critical
 or last for more than 5 minutes.
-It also says whether the cluster survives the loss of each member, and of each region, zone, rack or value of a spread label.
+It also says whether the cluster survives the loss of each member, and of each region, zone, rack or value of a spread label,
+and how much memory the members have for each budget.
 
 Each finding comes with what to do. The exit status is 0 if nothing has to be done, and 1 otherwise.`,
 		Example: "  gendac doctor\n  gendac doctor --json --admin 127.0.0.1:7401",
@@ -96,6 +97,9 @@ func (e examined) print(w io.Writer, f form) error {
 func (e examined) printText(w io.Writer, found []admin.Alarm) error {
 	if err := printAlarms(w, found); err != nil {
 		return err
+	}
+	for _, line := range describeMemory(e.Members) {
+		fmt.Fprintln(w, line)
 	}
 	hasWarned := printSurvival(w, e.Survival)
 	if e.Unforeseen != nil {

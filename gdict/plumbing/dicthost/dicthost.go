@@ -25,6 +25,7 @@ type (
 var table = hook.Table.(interface {
 	Thin(parts ...Part) gdict.Option
 	Logger(logger *slog.Logger) gdict.Option
+	DefaultTotal(n int) gdict.Option
 	EntityLayout(l entitydata.Layout) gdict.Option
 	EntityData(d *gdict.Dict) entitydata.Remote
 	WaitingRead(d *gdict.Dict) (key string, since time.Time)
@@ -40,6 +41,9 @@ var table = hook.Table.(interface {
 // Thin makes a dictionary for a member with genleader.Config.Thin. It has only these parts, the prefixes of its open watches, and
 // those of gdict.Dict.Follow, which describes its reads.
 func Thin(parts ...Part) gdict.Option { return table.Thin(parts...) }
+
+// DefaultTotal lowers the default of gdict.MaxTotal to n bytes beside a reserve.
+func DefaultTotal(n int) gdict.Option { return table.DefaultTotal(n) }
 
 // Logger says where a thin dictionary warns of reads. The default is slog.Default().
 func Logger(logger *slog.Logger) gdict.Option { return table.Logger(logger) }

@@ -49,7 +49,7 @@ type Typed interface {
 	// Such calls must not depend on each other's broadcasts, unless their requests are equal.
 	NeedsCurrentState(request []byte) bool
 
-	// Trouble returns why the version in effect seems broken, if it does.
+	// Trouble returns why the version in effect seems broken, if it does, or else an error that wraps memory.ErrNearlyFull, or nil.
 	Trouble(version int) error
 	// Attach is called before the start. The group counts the leader calls that fail, and the behaviour all other outcomes.
 	Attach(Group)
@@ -68,6 +68,8 @@ type Group interface {
 	Time() time.Time
 	// Insist repeats a leader call in the background until it is answered, or the member ends. The call must be idempotent, and is not counted.
 	Insist(request []byte)
+	// Cast gives a message to HandleCast of this replica.
+	Cast(msg any)
 }
 
 type callerKey struct{}

@@ -49,6 +49,10 @@ func alarmsOfEntities(g entityhost.GroupStats) (alarms []admin.Alarm) {
 	add(model.AlarmIDsCutShort, g.IDsCutShort,
 		fmt.Sprintf("request ids last only %v instead of a day, for lack of room in the dictionary; a later repetition takes effect again", g.IDsLast.Round(time.Minute)),
 		"move the group to a store with gendac migrate, restart the members with a higher limit, or set Config.Remember to the time that callers need")
+	add(model.AlarmEntitiesEvicted, g.Evicted, g.Evicted.Why+", so the least recently used are passivated early",
+		"nothing, unless calls have become slow; then give the members more memory, or add members")
+	add(model.AlarmMemoryShort, g.Refused, g.Refused.Why,
+		"slow the callers down, or find what holds up the handlers: gendac hot "+g.Group)
 	return alarms
 }
 

@@ -2,11 +2,13 @@ package fitness
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/memory"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -42,6 +44,9 @@ func (g Group) alarm(name string) (a admin.Alarm, has bool) {
 		a.Name, a.Text = model.AlarmGroupDiverged, fmt.Sprintf("a replica of the group %.64q has stopped serving: %v", name, g.Diverged)
 	case hasTrouble:
 		a.Text = fmt.Sprintf("the group %.64q %s", name, trouble)
+	case errors.Is(g.Trouble, memory.ErrNearlyFull):
+		a.Name, a.Text = model.AlarmMemoryShort, fmt.Sprintf("the group %.64q: %v", name, g.Trouble)
+		a.Remedy = "make room with the requests that its WhenFull allows, or restart the servers with more memory or a higher MaxState"
 	case g.Trouble != nil:
 		a.Text, a.Remedy = fmt.Sprintf("the group %.64q: %v", name, g.Trouble), "release a further version of the function that does not panic"
 		if g.Version > 1 {

@@ -28,6 +28,18 @@ func DictionaryAlarms(used, limit uint64, contents string) []admin.Alarm {
 	}.Declared()}
 }
 
+// OutgrownAlarms warn of a dictionary that the leader's limit has let grow beyond a member's own.
+func OutgrownAlarms(used, leadersLimit, ownLimit uint64) []admin.Alarm {
+	if used <= ownLimit || leadersLimit <= ownLimit {
+		return nil
+	}
+	return []admin.Alarm{admin.Alarm{
+		Name:   model.AlarmMemoryShort,
+		Text:   fmt.Sprintf("memory-short: the dictionary has outgrown the %d MiB that this member has for it, and the leader allows %d MiB", ownLimit>>20, leadersLimit>>20),
+		Remedy: "give this member as much memory as the others, or set MaxDictionary on all members",
+	}.Declared()}
+}
+
 // ProblemAlarm is the problem of the cluster's own group on this member. It has a name only while there is a leader.
 func ProblemAlarm(view genleader.View, since time.Time) admin.Alarm {
 	if view.Leader.Name == "" {

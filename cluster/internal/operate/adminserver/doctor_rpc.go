@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
+	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 )
 
@@ -17,7 +18,12 @@ func (a *memberAPI) Examine(ctx context.Context, r *adminv1.ExamineRequest) (*ad
 			Program: c.Program, Spec: c.Spec, Timing: c.Timing, DiskFree: c.DiskFree, DiskSize: c.DiskSize, Certificate: c.Certificate, Unlinked: c.Unlinked,
 			LeaseMargin:  durationpb.New(c.LeaseMargin),
 			AdvisedLease: durationpb.New(c.AdvisedLease), TimingAdvice: c.TimingAdvice, Alarms: alarmStatusesOut(c.Alarms),
+			Memory: memoryOut(c.Memory),
 		})
 	}
 	return out, nil
+}
+
+func memoryOut(m admin.Memory) *adminv1.Memory {
+	return &adminv1.Memory{Bytes: m.Bytes, Source: m.Source, Dictionary: m.Dictionary, Entities: m.Entities, Waiting: m.Waiting, State: m.State}
 }

@@ -1908,6 +1908,8 @@ type Checkup struct {
 	// If the timing is too short for the delays that it has measured: the lease that it needs, and all values in words.
 	AdvisedLease *durationpb.Duration `protobuf:"bytes,13,opt,name=advised_lease,json=advisedLease,proto3" json:"advised_lease,omitempty"`
 	TimingAdvice string               `protobuf:"bytes,14,opt,name=timing_advice,json=timingAdvice,proto3" json:"timing_advice,omitempty"`
+	// Its memory and budgets.
+	Memory *Memory `protobuf:"bytes,15,opt,name=memory,proto3" json:"memory,omitempty"`
 	// The alarms that only this member knows of.
 	Alarms        []*AlarmStatus `protobuf:"bytes,20,rep,name=alarms,proto3" json:"alarms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2042,11 +2044,108 @@ func (x *Checkup) GetTimingAdvice() string {
 	return ""
 }
 
+func (x *Checkup) GetMemory() *Memory {
+	if x != nil {
+		return x.Memory
+	}
+	return nil
+}
+
 func (x *Checkup) GetAlarms() []*AlarmStatus {
 	if x != nil {
 		return x.Alarms
 	}
 	return nil
+}
+
+// The memory of a member and the budgets that derive from it, in bytes.
+type Memory struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Bytes uint64                 `protobuf:"varint,1,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// Where that number comes from: "GOMEMLIMIT", "cgroup", "machine" or "assumed".
+	Source string `protobuf:"bytes,2,opt,name=source,proto3" json:"source,omitempty"`
+	// The cluster's dictionary, while this member leads.
+	Dictionary uint64 `protobuf:"varint,3,opt,name=dictionary,proto3" json:"dictionary,omitempty"`
+	// All live entities.
+	Entities uint64 `protobuf:"varint,4,opt,name=entities,proto3" json:"entities,omitempty"`
+	// The messages that wait for instances. The requests to entities get as much again.
+	Waiting uint64 `protobuf:"varint,5,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	// The default for the state of each leader behaviour.
+	State         uint64 `protobuf:"varint,6,opt,name=state,proto3" json:"state,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Memory) Reset() {
+	*x = Memory{}
+	mi := &file_gendac_admin_v1_member_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Memory) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Memory) ProtoMessage() {}
+
+func (x *Memory) ProtoReflect() protoreflect.Message {
+	mi := &file_gendac_admin_v1_member_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Memory.ProtoReflect.Descriptor instead.
+func (*Memory) Descriptor() ([]byte, []int) {
+	return file_gendac_admin_v1_member_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *Memory) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *Memory) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+func (x *Memory) GetDictionary() uint64 {
+	if x != nil {
+		return x.Dictionary
+	}
+	return 0
+}
+
+func (x *Memory) GetEntities() uint64 {
+	if x != nil {
+		return x.Entities
+	}
+	return 0
+}
+
+func (x *Memory) GetWaiting() uint64 {
+	if x != nil {
+		return x.Waiting
+	}
+	return 0
+}
+
+func (x *Memory) GetState() uint64 {
+	if x != nil {
+		return x.State
+	}
+	return 0
 }
 
 var File_gendac_admin_v1_member_proto protoreflect.FileDescriptor
@@ -2198,7 +2297,7 @@ const file_gendac_admin_v1_member_proto_rawDesc = "" +
 	"\x0eExamineRequest\x12\x12\n" +
 	"\x04only\x18\x01 \x03(\tR\x04only\"A\n" +
 	"\vExamination\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xb2\x04\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.gendac.admin.v1.CheckupR\amembers\"\xe3\x04\n" +
 	"\aCheckup\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12/\n" +
@@ -2214,8 +2313,18 @@ const file_gendac_admin_v1_member_proto_rawDesc = "" +
 	"\bunlinked\x18\v \x03(\tR\bunlinked\x12<\n" +
 	"\flease_margin\x18\f \x01(\v2\x19.google.protobuf.DurationR\vleaseMargin\x12>\n" +
 	"\radvised_lease\x18\r \x01(\v2\x19.google.protobuf.DurationR\fadvisedLease\x12#\n" +
-	"\rtiming_advice\x18\x0e \x01(\tR\ftimingAdvice\x124\n" +
-	"\x06alarms\x18\x14 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms2\xc4\x03\n" +
+	"\rtiming_advice\x18\x0e \x01(\tR\ftimingAdvice\x12/\n" +
+	"\x06memory\x18\x0f \x01(\v2\x17.gendac.admin.v1.MemoryR\x06memory\x124\n" +
+	"\x06alarms\x18\x14 \x03(\v2\x1c.gendac.admin.v1.AlarmStatusR\x06alarms\"\xa2\x01\n" +
+	"\x06Memory\x12\x14\n" +
+	"\x05bytes\x18\x01 \x01(\x04R\x05bytes\x12\x16\n" +
+	"\x06source\x18\x02 \x01(\tR\x06source\x12\x1e\n" +
+	"\n" +
+	"dictionary\x18\x03 \x01(\x04R\n" +
+	"dictionary\x12\x1a\n" +
+	"\bentities\x18\x04 \x01(\x04R\bentities\x12\x18\n" +
+	"\awaiting\x18\x05 \x01(\x04R\awaiting\x12\x14\n" +
+	"\x05state\x18\x06 \x01(\x04R\x05state2\xc4\x03\n" +
 	"\x06Member\x12F\n" +
 	"\x06Status\x12\x1e.gendac.admin.v1.StatusRequest\x1a\x17.gendac.admin.v1.Status\"\x03\x90\x02\x01\x12L\n" +
 	"\bOverview\x12 .gendac.admin.v1.OverviewRequest\x1a\x19.gendac.admin.v1.Overview\"\x03\x90\x02\x01\x12K\n" +
@@ -2238,7 +2347,7 @@ func file_gendac_admin_v1_member_proto_rawDescGZIP() []byte {
 	return file_gendac_admin_v1_member_proto_rawDescData
 }
 
-var file_gendac_admin_v1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_gendac_admin_v1_member_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_gendac_admin_v1_member_proto_goTypes = []any{
 	(*BootstrapRequest)(nil),      // 0: gendac.admin.v1.BootstrapRequest
 	(*BootstrapResponse)(nil),     // 1: gendac.admin.v1.BootstrapResponse
@@ -2265,57 +2374,59 @@ var file_gendac_admin_v1_member_proto_goTypes = []any{
 	(*ExamineRequest)(nil),        // 22: gendac.admin.v1.ExamineRequest
 	(*Examination)(nil),           // 23: gendac.admin.v1.Examination
 	(*Checkup)(nil),               // 24: gendac.admin.v1.Checkup
-	(*durationpb.Duration)(nil),   // 25: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil), // 26: google.protobuf.Timestamp
+	(*Memory)(nil),                // 25: gendac.admin.v1.Memory
+	(*durationpb.Duration)(nil),   // 26: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil), // 27: google.protobuf.Timestamp
 }
 var file_gendac_admin_v1_member_proto_depIdxs = []int32{
-	25, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
-	26, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp
+	26, // 0: gendac.admin.v1.Status.lease:type_name -> google.protobuf.Duration
+	27, // 1: gendac.admin.v1.Status.as_of:type_name -> google.protobuf.Timestamp
 	8,  // 2: gendac.admin.v1.Status.discovery:type_name -> gendac.admin.v1.DiscoveryStatus
 	9,  // 3: gendac.admin.v1.Status.members:type_name -> gendac.admin.v1.MemberStatus
 	10, // 4: gendac.admin.v1.Status.groups:type_name -> gendac.admin.v1.GroupStatus
 	11, // 5: gendac.admin.v1.Status.instances:type_name -> gendac.admin.v1.InstanceStatus
-	25, // 6: gendac.admin.v1.MemberStatus.heard:type_name -> google.protobuf.Duration
-	26, // 7: gendac.admin.v1.MemberStatus.since:type_name -> google.protobuf.Timestamp
-	26, // 8: gendac.admin.v1.GroupStatus.active_since:type_name -> google.protobuf.Timestamp
-	25, // 9: gendac.admin.v1.InstanceStatus.lag:type_name -> google.protobuf.Duration
+	26, // 6: gendac.admin.v1.MemberStatus.heard:type_name -> google.protobuf.Duration
+	27, // 7: gendac.admin.v1.MemberStatus.since:type_name -> google.protobuf.Timestamp
+	27, // 8: gendac.admin.v1.GroupStatus.active_since:type_name -> google.protobuf.Timestamp
+	26, // 9: gendac.admin.v1.InstanceStatus.lag:type_name -> google.protobuf.Duration
 	7,  // 10: gendac.admin.v1.Overview.status:type_name -> gendac.admin.v1.Status
 	15, // 11: gendac.admin.v1.Overview.members:type_name -> gendac.admin.v1.MemberLoad
 	16, // 12: gendac.admin.v1.Overview.phases:type_name -> gendac.admin.v1.PhaseCount
 	17, // 13: gendac.admin.v1.Overview.alarms:type_name -> gendac.admin.v1.AlarmStatus
 	14, // 14: gendac.admin.v1.Overview.groups:type_name -> gendac.admin.v1.GroupCount
-	26, // 15: gendac.admin.v1.AlarmStatus.since:type_name -> google.protobuf.Timestamp
+	27, // 15: gendac.admin.v1.AlarmStatus.since:type_name -> google.protobuf.Timestamp
 	20, // 16: gendac.admin.v1.UnitsResponse.units:type_name -> gendac.admin.v1.UnitStatus
 	10, // 17: gendac.admin.v1.UnitStatus.place:type_name -> gendac.admin.v1.GroupStatus
 	11, // 18: gendac.admin.v1.UnitStatus.instances:type_name -> gendac.admin.v1.InstanceStatus
 	21, // 19: gendac.admin.v1.UnitStatus.moved:type_name -> gendac.admin.v1.UnitMove
-	26, // 20: gendac.admin.v1.UnitMove.at:type_name -> google.protobuf.Timestamp
-	25, // 21: gendac.admin.v1.UnitMove.outage:type_name -> google.protobuf.Duration
+	27, // 20: gendac.admin.v1.UnitMove.at:type_name -> google.protobuf.Timestamp
+	26, // 21: gendac.admin.v1.UnitMove.outage:type_name -> google.protobuf.Duration
 	24, // 22: gendac.admin.v1.Examination.members:type_name -> gendac.admin.v1.Checkup
-	25, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
-	25, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
-	25, // 25: gendac.admin.v1.Checkup.lease_margin:type_name -> google.protobuf.Duration
-	25, // 26: gendac.admin.v1.Checkup.advised_lease:type_name -> google.protobuf.Duration
-	17, // 27: gendac.admin.v1.Checkup.alarms:type_name -> gendac.admin.v1.AlarmStatus
-	2,  // 28: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
-	12, // 29: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
-	18, // 30: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
-	22, // 31: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
-	3,  // 32: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
-	4,  // 33: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
-	0,  // 34: gendac.admin.v1.Founder.Bootstrap:input_type -> gendac.admin.v1.BootstrapRequest
-	7,  // 35: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
-	13, // 36: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
-	19, // 37: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
-	23, // 38: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
-	6,  // 39: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
-	5,  // 40: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
-	1,  // 41: gendac.admin.v1.Founder.Bootstrap:output_type -> gendac.admin.v1.BootstrapResponse
-	35, // [35:42] is the sub-list for method output_type
-	28, // [28:35] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	26, // 23: gendac.admin.v1.Checkup.ahead:type_name -> google.protobuf.Duration
+	26, // 24: gendac.admin.v1.Checkup.within:type_name -> google.protobuf.Duration
+	26, // 25: gendac.admin.v1.Checkup.lease_margin:type_name -> google.protobuf.Duration
+	26, // 26: gendac.admin.v1.Checkup.advised_lease:type_name -> google.protobuf.Duration
+	25, // 27: gendac.admin.v1.Checkup.memory:type_name -> gendac.admin.v1.Memory
+	17, // 28: gendac.admin.v1.Checkup.alarms:type_name -> gendac.admin.v1.AlarmStatus
+	2,  // 29: gendac.admin.v1.Member.Status:input_type -> gendac.admin.v1.StatusRequest
+	12, // 30: gendac.admin.v1.Member.Overview:input_type -> gendac.admin.v1.OverviewRequest
+	18, // 31: gendac.admin.v1.Member.Units:input_type -> gendac.admin.v1.UnitsRequest
+	22, // 32: gendac.admin.v1.Member.Examine:input_type -> gendac.admin.v1.ExamineRequest
+	3,  // 33: gendac.admin.v1.Member.Ready:input_type -> gendac.admin.v1.ReadyRequest
+	4,  // 34: gendac.admin.v1.Member.Stop:input_type -> gendac.admin.v1.StopRequest
+	0,  // 35: gendac.admin.v1.Founder.Bootstrap:input_type -> gendac.admin.v1.BootstrapRequest
+	7,  // 36: gendac.admin.v1.Member.Status:output_type -> gendac.admin.v1.Status
+	13, // 37: gendac.admin.v1.Member.Overview:output_type -> gendac.admin.v1.Overview
+	19, // 38: gendac.admin.v1.Member.Units:output_type -> gendac.admin.v1.UnitsResponse
+	23, // 39: gendac.admin.v1.Member.Examine:output_type -> gendac.admin.v1.Examination
+	6,  // 40: gendac.admin.v1.Member.Ready:output_type -> gendac.admin.v1.Readiness
+	5,  // 41: gendac.admin.v1.Member.Stop:output_type -> gendac.admin.v1.Stopping
+	1,  // 42: gendac.admin.v1.Founder.Bootstrap:output_type -> gendac.admin.v1.BootstrapResponse
+	36, // [36:43] is the sub-list for method output_type
+	29, // [29:36] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_gendac_admin_v1_member_proto_init() }
@@ -2329,7 +2440,7 @@ func file_gendac_admin_v1_member_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_gendac_admin_v1_member_proto_rawDesc), len(file_gendac_admin_v1_member_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
