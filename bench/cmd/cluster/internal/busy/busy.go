@@ -1,5 +1,5 @@
 // Package busy is the command "cluster busy". It puts load that computes on three servers and two thin workers of a Program, and checks
-// that nothing stops or moves.
+// that nothing stops or moves. Its floods offer those members more than their memory holds.
 package busy
 
 import (
@@ -23,6 +23,7 @@ const patience = 5 * time.Minute
 type row struct {
 	tree    burst
 	clients int
+	flood   flood // the zero value is none
 	// url returns what a client asks. Pair is the member on which the pair was active when the load began.
 	url func(c cluster, pair *child, client int) string
 }
@@ -42,10 +43,11 @@ var rows = map[string]row{
 }
 
 type options struct {
-	lease, length time.Duration
-	work          time.Duration
-	quota         float64
-	times, bound  int
+	lease, length   time.Duration
+	work            time.Duration
+	quota           float64
+	times, bound    int
+	memory, percent int
 }
 
 // Main runs the command, or one of its child processes.
@@ -55,8 +57,11 @@ func Main(ctx context.Context, args []string, out io.Writer) error {
 	}
 	var o options
 	known := strings.Join(slices.Sorted(maps.Keys(rows)), ",")
+	knownFloods := strings.Join(slices.Sorted(maps.Keys(floods)), ",")
 	flags := flag.NewFlagSet("cluster busy", flag.ContinueOnError)
-	chosen := flags.String("rows", known, "the kinds of load, with commas between them")
+	chosen := flags.String("rows", known, "the kinds of load, with commas between them; these need root: "+knownFloods)
+	flags.IntVar(&o.memory, "memory", 256, "the memory of each member in a flood, in `MiB`")
+	flags.IntVar(&o.percent, "percent", 100, "scales the messages, keys or values of a flood")
 	flags.DurationVar(&o.lease, "lease", 0, "the lease, with half of it as the election time (default: the timing of a new program)")
 	flags.DurationVar(&o.length, "for", 20*time.Second, "for how long clients call")
 	flags.DurationVar(&o.work, "work", 5*time.Millisecond, "what one request of a client computes")
@@ -69,11 +74,17 @@ func Main(ctx context.Context, args []string, out io.Writer) error {
 	if o.times < 1 || o.length <= 0 {
 		return fmt.Errorf("-times %d and -for %v: both must be above zero", o.times, o.length)
 	}
+	if o.memory < 1 || o.percent < 1 {
+		return fmt.Errorf("-memory %d and -percent %d: both must be above zero", o.memory, o.percent)
+	}
 	var problems error
 	for name := range strings.SplitSeq(*chosen, ",") {
 		r, exists := rows[name]
 		if !exists {
-			return fmt.Errorf("-rows: %q is none of %s", name, known)
+			r.flood, exists = floods[name]
+		}
+		if !exists {
+			return fmt.Errorf("-rows: %q is none of %s,%s", name, known, knownFloods)
 		}
 		r.tree.Children *= o.times
 		r.clients *= o.times
@@ -94,6 +105,13 @@ func runChild(text string, args []string) error {
 		return s.Tree.runBare(s.Speed)
 	}
 	os.Args = append(os.Args[:1:1], args...)
-	s.program().Main()
+	p := s.program()
+	if s.Memory > 0 {
+		if err := writeNumber(s.MemoryCgroup, "cgroup.procs", os.Getpid()); err != nil {
+			return err
+		}
+		p = withFloodTargets(p)
+	}
+	p.Main()
 	return nil
 }

@@ -33,17 +33,19 @@ type child struct {
 }
 
 func startChild(s settings, quota float64, output string, args ...string) (*child, error) {
+	var errMemory error
+	s.MemoryCgroup, errMemory = limitMemory(s.Memory)
 	self, errSelf := os.Executable()
 	text, errText := json.Marshal(s)
 	out, errOut := os.Create(output)
 	log, errLog := os.Create(output + ".log")
-	if err := errors.Join(errSelf, errText, errOut, errLog); err != nil {
+	if err := errors.Join(errMemory, errSelf, errText, errOut, errLog); err != nil {
 		return nil, err
 	}
 	defer out.Close()
 	defer log.Close()
 	c := &child{settings: s, cmd: exec.Command(self, append([]string{"busy"}, args...)...), output: output}
-	c.cmd.Env = append(os.Environ(), "GOMAXPROCS=1", settingsVariable+"="+string(text))
+	c.cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOMEMLIMIT=", settingsVariable+"="+string(text))
 	c.cmd.Stdout, c.cmd.Stderr = out, log
 	_, err := c.cmd.StdinPipe()
 	if err = errors.Join(err, c.cmd.Start()); err != nil {
@@ -59,9 +61,12 @@ func startChild(s settings, quota float64, output string, args ...string) (*chil
 func (c *child) end() {
 	_ = c.cmd.Process.Kill() // it may have ended
 	_ = c.cmd.Wait()
-	if c.cgroup != "" {
-		_ = await(context.Background(), func() error { return os.Remove(c.cgroup) }) // the member's guard stays for a moment
+	for _, dir := range []string{c.cgroup, c.MemoryCgroup} {
+		if dir != "" {
+			_ = await(context.Background(), func() error { return os.Remove(dir) }) // the member's guard stays for a moment
+		}
 	}
+	c.cgroup, c.MemoryCgroup = "", ""
 }
 
 // textOf returns what a child has written to a file so far.

@@ -36,6 +36,9 @@ type settings struct {
 	IsBare bool
 	// Lease is zero for the timing of a new program.
 	Lease time.Duration
+	// Memory is the limit of MemoryCgroup in bytes, or zero. A member with a limit also has the targets of floods.
+	Memory       int
+	MemoryCgroup string
 	// RunAddr is where Program.Run listens, and PairAddr where the pair does while it is active.
 	RunAddr, PairAddr string
 }
@@ -143,6 +146,9 @@ func (s settings) run(ctx context.Context, n *node.Node) error {
 		took, err := active.Call[time.Duration](ctx, pair, begin{})
 		return int64(took), err
 	})
+	if s.Memory > 0 {
+		floodRoutes(n, route)
+	}
 	route("/settled", func(*http.Request) (int64, error) { return 0, unsettled(n) })
 	route("/term", func(*http.Request) (int64, error) { return int64(n.Status().Term), nil })
 	return serve(ctx, s.RunAddr, routes)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/bench/rig/consultest"
+	"github.com/gendac/gendac/cluster/model"
 )
 
 // A run is one row on a cluster of its own.
@@ -40,10 +41,18 @@ func play(ctx context.Context, load row, o options, out io.Writer) error {
 		return err
 	}
 	s := settings{Speed: measureSpeed(), Tree: load.tree, Work: o.work, Bound: o.bound, Lease: o.lease}
+	scene := func() error { return errors.Join(r.bear(ctx), r.kill(ctx)) }
+	if load.flood != (flood{}) {
+		s.Memory = o.memory << 20
+		if load.flood.lowers {
+			s.Memory += s.Memory / 2
+		}
+		scene = func() error { return r.withstand(ctx, load.flood) }
+	}
 	began := time.Now()
 	if err = r.cluster.start(ctx, s, o.quota, r.dir, agent.Addr()); err == nil {
 		fmt.Fprintf(out, "  first start: %.1f s\n", time.Since(began).Seconds())
-		err = r.whileWriting(ctx, func() error { return errors.Join(r.bear(ctx), r.kill(ctx)) })
+		err = r.whileWriting(ctx, scene)
 	}
 	r.cluster.end()
 	if err != nil {
@@ -131,18 +140,22 @@ func (r run) call(ctx context.Context, clients int, length time.Duration) float6
 	return float64(answers.Load()) / length.Seconds()
 }
 
-// neighboursWait is the longest time for which the load of the pair may hold up a call to an entity.
+// neighboursWait is the longest time for which the load of another application may hold up a call to an entity.
 const neighboursWait = 5 * time.Second
 
 // besideNeighbours calls entities during a scene, with enough keys to reach each worker.
 func (r run) besideNeighbours(ctx context.Context, scene func(context.Context) error) error {
 	calling, stop := context.WithCancel(ctx)
 	waits := make([]time.Duration, 8)
+	cents := 1
+	if r.flood.alarm == model.AlarmDictionaryFull {
+		cents = 0 // a full dictionary refuses a balance that has grown by a digit
+	}
 	var callers sync.WaitGroup
 	for key := range waits {
 		callers.Go(func() {
 			for answered := time.Now(); calling.Err() == nil; time.Sleep(200 * time.Millisecond) {
-				_, err := get(calling, fmt.Sprintf("%s/deposit/%d/1/0", r.cluster[servers[0]].RunAddr, key))
+				_, err := get(calling, fmt.Sprintf("%s/deposit/%d/%d/0", r.cluster[servers[0]].RunAddr, key, cents))
 				waits[key] = max(waits[key], time.Since(answered))
 				if err == nil {
 					answered = time.Now()
@@ -156,7 +169,7 @@ func (r run) besideNeighbours(ctx context.Context, scene func(context.Context) e
 	longest := slices.Max(waits)
 	fmt.Fprintf(r.out, "  the longest time without an answer of an entity: %.1f s\n", longest.Seconds())
 	if longest > neighboursWait {
-		return errors.Join(err, errors.New("the pair has held up another application"))
+		return errors.Join(err, errors.New("the load has held up another application"))
 	}
 	return err
 }

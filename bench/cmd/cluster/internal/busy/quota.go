@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // limitCPU puts a process into a new control group with a quota. The caller removes the group's directory after the process has ended.
@@ -21,8 +22,30 @@ func limitCPU(pid int, cores float64) (dir string, err error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return "", fmt.Errorf("-quota needs root on Linux: %w", err)
 	}
-	write := func(name string, n int) error {
-		return os.WriteFile(filepath.Join(dir, name), fmt.Append(nil, n), 0o600)
+	return dir, errors.Join(writeNumber(dir, file, int(cores*period)), writeNumber(dir, "cgroup.procs", pid))
+}
+
+// limitMemory makes a control group with a memory limit, which a child joins by itself before it reads that limit. The caller removes the
+// group's directory after the process has ended.
+func limitMemory(bytes int) (dir string, err error) {
+	if bytes == 0 {
+		return "", nil
 	}
-	return dir, errors.Join(write(file, int(cores*period)), write("cgroup.procs", pid))
+	root, limit, swap := "/sys/fs/cgroup", "memory.max", "memory.swap.max"
+	if _, own, isFirstVersion := strings.Cut(textOf("/proc/self/cgroup"), ":memory:"); isFirstVersion {
+		own, _, _ = strings.Cut(own, "\n")
+		root, limit, swap = filepath.Join(root, "memory", own), "memory.limit_in_bytes", "memory.swappiness"
+	}
+	if dir, err = os.MkdirTemp(root, "gendac-busy-"); err != nil {
+		return "", fmt.Errorf("a memory limit needs root on Linux: %w", err)
+	}
+	_ = writeNumber(dir, swap, 0) // a kernel without swap has no such file
+	if err := writeNumber(dir, limit, bytes); err != nil {
+		return "", errors.Join(err, os.Remove(dir))
+	}
+	return dir, nil
+}
+
+func writeNumber(dir, name string, n int) error {
+	return os.WriteFile(filepath.Join(dir, name), fmt.Append(nil, n), 0o600)
 }
