@@ -1,4 +1,4 @@
-package node_test
+package node
 
 import (
 	"context"
@@ -11,7 +11,6 @@ import (
 
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
-	"github.com/gendac/gendac/cluster/node"
 )
 
 // A probe is due for the first request after Protect, so that one passes the gate.
@@ -32,7 +31,7 @@ func TestGiveWaySkipsOnlyARequestThatHasEndedAtTheGate(t *testing.T) {
 				process.GateOf(system).Protect(func() time.Duration { return time.Second })
 			}
 			answer := httptest.NewRecorder()
-			node.GiveWay(system, http.NotFoundHandler()).ServeHTTP(answer, httptest.NewRequestWithContext(c.ctx, http.MethodGet, "/", nil))
+			GiveWay(system, http.NotFoundHandler()).ServeHTTP(answer, httptest.NewRequestWithContext(c.ctx, http.MethodGet, "/", nil))
 			if answer.Code != c.want {
 				t.Errorf("%s: status %d", name, answer.Code)
 			}
