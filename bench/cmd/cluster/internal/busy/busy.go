@@ -46,7 +46,8 @@ type options struct {
 	lease, length   time.Duration
 	work            time.Duration
 	quota           float64
-	times, bound    int
+	times           int
+	givesWay        bool
 	memory, percent int
 }
 
@@ -67,7 +68,7 @@ func Main(ctx context.Context, args []string, out io.Writer) error {
 	flags.DurationVar(&o.work, "work", 5*time.Millisecond, "what one request of a client computes")
 	flags.Float64Var(&o.quota, "quota", 0, "the CPU quota of each member, in `cores`; needs root")
 	flags.IntVar(&o.times, "times", 1, "multiplies the children or the clients")
-	flags.IntVar(&o.bound, "bound", 0, "how many HTTP requests a member works on at once (default: all)")
+	flags.BoolVar(&o.givesWay, "give-way", false, "wrap the HTTP handlers in node.GiveWay")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

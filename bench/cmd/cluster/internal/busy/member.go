@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"runtime"
 	"strconv"
 	"time"
 
@@ -30,8 +29,8 @@ type settings struct {
 	Tree  burst
 	// Work is what one request computes.
 	Work time.Duration
-	// Bound is how many requests compute at once, if it is above zero.
-	Bound int
+	// GivesWay wraps the HTTP requests that compute in node.GiveWay.
+	GivesWay bool
 	// IsBare runs Tree on Proto.Actor alone, and no member.
 	IsBare bool
 	// Lease is zero for the timing of a new program.
@@ -77,7 +76,7 @@ func (s settings) receive(c actor.Context) {
 	s.Tree.receive(c, s.Speed)
 	if _, starts := c.Message().(*actor.Started); starts {
 		role := app.From(c)
-		role.Go(func() error { return serve(role, s.PairAddr, s.boundedCompute()) })
+		role.Go(func() error { return serve(role, s.PairAddr, s.computing(role.System())) })
 		role.Go(func() error {
 			for now := time.Now(); role.Active(); now = time.Now() {
 				fmt.Println("active", role.Epoch(), now.UnixNano())
@@ -93,21 +92,11 @@ func (s settings) compute(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprint(w, 0)
 }
 
-// boundedCompute bounds the requests as the manual's example does.
-func (s settings) boundedCompute() http.HandlerFunc {
-	if s.Bound <= 0 {
-		return s.compute
+func (s settings) computing(system *actor.ActorSystem) http.Handler {
+	if s.GivesWay {
+		return node.GiveWay(system, http.HandlerFunc(s.compute))
 	}
-	running := make(chan struct{}, s.Bound)
-	return func(w http.ResponseWriter, r *http.Request) {
-		select {
-		case running <- struct{}{}:
-			defer func() { <-running }()
-			runtime.Gosched()
-			s.compute(w, r)
-		case <-r.Context().Done():
-		}
-	}
+	return http.HandlerFunc(s.compute)
 }
 
 // run serves the routes by which the driver loads and inspects a member. Each answers with one number.
@@ -127,7 +116,7 @@ func (s settings) run(ctx context.Context, n *node.Node) error {
 			fmt.Fprint(w, number)
 		})
 	}
-	routes.Handle("/compute", s.boundedCompute())
+	routes.Handle("/compute", s.computing(n.System()))
 	route("/deposit/{key}/{cents}/{work}", func(r *http.Request) (int64, error) {
 		cents, errCents := strconv.ParseInt(r.PathValue("cents"), 10, 64)
 		work, errWork := time.ParseDuration(r.PathValue("work"))

@@ -40,7 +40,7 @@ func play(ctx context.Context, load row, o options, out io.Writer) error {
 	if r.dir, err = os.MkdirTemp("", "gendac-busy-"); err != nil {
 		return err
 	}
-	s := settings{Speed: measureSpeed(), Tree: load.tree, Work: o.work, Bound: o.bound, Lease: o.lease}
+	s := settings{Speed: measureSpeed(), Tree: load.tree, Work: o.work, GivesWay: o.givesWay, Lease: o.lease}
 	scene := func() error { return errors.Join(r.bear(ctx), r.kill(ctx)) }
 	if load.flood != (flood{}) {
 		s.Memory = o.memory << 20
