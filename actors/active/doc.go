@@ -3,8 +3,8 @@
 // Get a [Target] from Node.Active in package node, and pass it to [Call]. An actor gets the request as it was sent, and answers with
 // ctx.Respond. An app.App gets it in its Receive, as a *process.Request. While the unit moves, the call waits.
 //
-// Requests and replies that cross members must be protobuf messages. Other Go values work only while the active instance is on the
-// caller's member, so a trial with one member does not show the mistake.
+// Requests and replies that cross members are protobuf messages, or Go types that the program has given to process.RegisterTypes. Any other
+// value works only while the active instance is on the caller's member, which logs a warning at its first use.
 //
 //	Target --find--> PID of one activation --> door --> instance
 //	  ^                                          |

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -52,6 +53,7 @@ type futureCounter struct {
 	system   *actor.ActorSystem
 	life     context.Context
 	me, door *actor.PID
+	types    *gotypes.Uses
 
 	holders        atomic.Int64 // the open futures, and the router while the activation is the present one
 	answered, late atomic.Uint32
@@ -62,7 +64,7 @@ type futureCounter struct {
 var futureCounters atomic.Uint64
 
 func newFutureCounter(life context.Context, system *actor.ActorSystem, door *actor.PID) *futureCounter {
-	c := &futureCounter{system: system, life: life, door: door}
+	c := &futureCounter{system: system, life: life, door: door, types: gotypes.UsesOf(system)}
 	c.holders.Store(1)
 	c.me, _ = system.ProcessRegistry.Add(c, "to-active-futures/"+strconv.FormatUint(futureCounters.Add(1), 10))
 	return c
@@ -89,6 +91,7 @@ func (c *futureCounter) SendUserMessage(_ *actor.PID, result any) {
 		c.late.Add(1)
 	default:
 		c.answered.Add(1)
+		c.types.Note(result)
 	}
 	if !c.isReportDue.Swap(true) {
 		time.AfterFunc(reportFuturesAfter, c.report)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -50,6 +51,7 @@ type Target struct {
 	instance string
 	atOnce   bool
 	routers  *Routers
+	types    *gotypes.Uses
 	latest   *atomic.Pointer[locatedDoor] // to save allocations
 }
 
@@ -60,7 +62,7 @@ type locatedDoor struct {
 
 // New returns the target for an instance, GROUP/APPLICATION or GROUP/COPY/APPLICATION. Its router is one of routers.
 func New(system *actor.ActorSystem, instance string, source Source, routers *Routers) *Target {
-	return &Target{system: system, instance: instance, source: source, routers: routers, latest: new(atomic.Pointer[locatedDoor])}
+	return &Target{system: system, instance: instance, source: source, routers: routers, types: gotypes.UsesOf(system), latest: new(atomic.Pointer[locatedDoor])}
 }
 
 // AtOnce returns a copy of the target whose calls fail with ErrNobody at once if no instance is active, instead of waiting.
@@ -137,8 +139,9 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 // role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout. A call whose
 // instance has failed over without an answer ends at once, with ErrUncertain.
 //
-// An actor answers with ctx.Respond, and an app.App with process.Respond. Requests and replies that cross members must be protobuf messages.
-// Errors: ErrNobody; ErrUncertain; process.ErrUnsupported, ErrBadReply; what the instance answered, unchanged.
+// An actor answers with ctx.Respond, and an app.App with process.Respond. Requests and replies that cross members are protobuf messages, or
+// types of process.RegisterTypes. Errors: ErrNobody; ErrUncertain, which is also process.ErrBadReply if the reply cannot be used; process.ErrUnsupported;
+// what the instance answered, unchanged.
 func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	began := time.Now()
 	reply, err := attempt[R](ctx, t, req) // it has the default timeout by itself, which saves most calls a context
@@ -165,7 +168,21 @@ func attempt[R any](ctx context.Context, t *Target, req any) (reply R, err error
 		return reply, errElsewhere
 	}
 	reply, err = callDoor[R](ctx, t.system, t.source, door, req)
+	if err == nil {
+		t.types.Note(reply)
+	} else {
+		t.report(door.pid, err)
+	}
 	return reply, t.judge(door.pid, err)
+}
+
+// report tells a door of a failure that its own member has not seen.
+func (t *Target) report(door *actor.PID, err error) {
+	_, isAnswer := errors.AsType[*process.RemoteError](err)
+	isBadReply := errors.Is(err, process.ErrBadReply)
+	if !isAnswer && !process.IsLocal(t.system, door) && (isBadReply || errors.Is(err, gotypes.ErrUndeclared)) {
+		t.system.Root.Send(door, doors.FailureReport{Why: err.Error(), WasAnswered: isBadReply})
+	}
 }
 
 // retries paces the tries to reach an instance.
@@ -220,6 +237,9 @@ type unanswered struct {
 }
 
 func (e *unanswered) Error() string {
+	if errors.Is(e.cause, process.ErrBadReply) {
+		return fmt.Sprintf("active: %s has handled the call, but its reply cannot be used: %v", e.instance, e.cause)
+	}
 	return fmt.Sprintf("active: %s has not answered, and may have handled the call: %v", e.instance, e.cause)
 }
 
@@ -244,7 +264,8 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 			return errElsewhere
 		}
 		return &unanswered{t.instance, err}
-	case errors.Is(err, process.ErrForwarded), errors.Is(err, process.ErrTimeout), errors.Is(err, process.ErrNodeDown), errors.Is(err, context.Canceled):
+	case errors.Is(err, process.ErrForwarded), errors.Is(err, process.ErrTimeout), errors.Is(err, process.ErrNodeDown), errors.Is(err, context.Canceled),
+		errors.Is(err, process.ErrBadReply):
 		return &unanswered{t.instance, err}
 	default:
 		return err
@@ -259,7 +280,7 @@ func bounded(ctx context.Context, began time.Time) (context.Context, context.Can
 }
 
 // Send sends a message to the active instance, and does not wait. It fails with ErrNobody if nobody is active. Otherwise the message is on its
-// way, and may be lost with the activation. To reach another member it must be a protobuf message: any other is dropped by the
+// way, and may be lost with the activation. To reach another member it must be of such a type as Call takes: any other is dropped by the
 // sender's transport, which logs an error.
 func (t *Target) Send(msg any) error {
 	pid, ok := t.PID()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/shape"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -15,9 +16,9 @@ import (
 type application struct {
 	props   *actor.Props
 	config  Config
-	release string             // the import path of the package that has made its Kind
-	handled map[string]*goType // by name, the messages of a Kind's handlers
-	givenUp sync.Map           // a surrender for each activeOn whose unit was given up for want of its store
+	release string                   // the import path of the package that has made its Kind
+	handled map[string]*gotypes.Type // by name, the messages of a Kind's handlers
+	givenUp sync.Map                 // a surrender for each activeOn whose unit was given up for want of its store
 
 	keepsDay  bool // Config.Remember was zero: see storeconn.Config
 	contract  shape.Contract

@@ -54,7 +54,7 @@ func ask[R any](ctx context.Context, g *Group, key, id string, req Request[R]) (
 	var none R
 	t := reflect.TypeFor[R]()
 	if _, is := any(none).(proto.Message); !is && t.Kind() != reflect.Interface {
-		if _, err := registry.find(t); err != nil {
+		if _, err := findType(t); err != nil {
 			return none, fmt.Errorf("%w: the reply to %T: %w", process.ErrUnsupported, req, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/metadata"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 )
 
 // Call asks the entity of a key, and returns its answer. It waits while the key moves, until ctx ends or for process.DefaultTimeout. The
@@ -50,8 +51,8 @@ func (g *Group) Cast(ctx context.Context, key string, msg proto.Message) error {
 // After any other error it has changed no state.
 func (g *Group) CallJSON(ctx context.Context, key, id, typeName string, body []byte) ([]byte, error) {
 	switch {
-	case len(typeName) > maxTypeName:
-		return nil, fmt.Errorf("%w: %.40q... has more than %d bytes", ErrNotExposed, typeName, maxTypeName)
+	case len(typeName) > gotypes.MaxName:
+		return nil, fmt.Errorf("%w: %.40q... has more than %d bytes", ErrNotExposed, typeName, gotypes.MaxName)
 	case len(body) > MaxJSON:
 		return nil, fmt.Errorf("%w: the JSON has more than %d bytes", ErrTooLarge, MaxJSON)
 	}

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -29,7 +30,7 @@ func pack(buf []byte, msg any) (name string, body []byte, err error) {
 // packFor is pack for a message to the entities of a group.
 func packFor(group string, buf []byte, msg any) (name string, body []byte, err error) {
 	if name, body, err = pack(buf, msg); err == nil && wire.IsGo(name) {
-		err = registry.checkMeant(group, name, msg)
+		err = checkMeant(group, name, msg)
 	}
 	return name, body, err
 }
@@ -49,9 +50,9 @@ func unpack(name string, body []byte, release string) (any, error) {
 }
 
 // unpackAs is unpack for a reader that expects a type, which may be nil. Other packages may have types of the same name.
-func unpackAs(expected *goType, name string, body []byte, release string) (any, error) {
-	if expected != nil && expected.name == name {
-		return expected.decode(body)
+func unpackAs(expected *gotypes.Type, name string, body []byte, release string) (any, error) {
+	if expected != nil && expected.Name == name {
+		return expected.Decode(body)
 	}
 	return unpack(name, body, release)
 }

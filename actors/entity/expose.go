@@ -97,11 +97,11 @@ func TypeName(msg any) (string, error) {
 	if m, is := msg.(proto.Message); is {
 		return string(proto.MessageName(m)), nil
 	}
-	known, err := registry.find(reflect.TypeOf(msg))
+	known, err := findType(reflect.TypeOf(msg))
 	if err != nil {
 		return "", err
 	}
-	return known.name[len(wire.GoPrefix):], nil
+	return known.Name[len(wire.GoPrefix):], nil
 }
 
 func (e *Exposure) decode(name string, body []byte) (any, error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/plumbing/entityhost"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -119,10 +120,10 @@ func unpackReply(r wire.LeanReply[[]byte], expected reflect.Type, request any) (
 	if !bytes.HasPrefix(r.Type, []byte(wire.GoPrefix)) {
 		return unpack(process.TypeName(r.Type), r.Body, "")
 	}
-	if known := registry.of(expected); known != nil && known.name == string(r.Type) {
-		return known.decode(r.Body)
+	if known := gotypes.Of(expected); known != nil && known.Name == string(r.Type) {
+		return known.Decode(r.Body)
 	}
-	return unpackGo(string(r.Type), r.Body, packageOf(reflect.TypeOf(request)))
+	return unpackGo(string(r.Type), r.Body, gotypes.PackageOf(reflect.TypeOf(request)))
 }
 
 var (

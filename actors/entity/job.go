@@ -88,7 +88,7 @@ func jobOf(r request, s *slot) *job {
 // newJob copies what it needs of a request.
 func newJob(from process.From, r *wire.LeanRequest[[]byte], now time.Duration) *job {
 	j := &job{request: request{
-		from: from, id: string(r.ID), name: registry.intern(r.Type), trace: append([]byte(nil), r.Trace...),
+		from: from, id: string(r.ID), name: internType(r.Type), trace: append([]byte(nil), r.Trace...),
 		came: now, within: time.Duration(r.Within), age: time.Duration(r.Age), tag: delivery.Tag(r.Tag),
 	}}
 	j.body = append(j.bodyRoom[:0], r.Body...)

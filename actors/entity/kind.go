@@ -9,6 +9,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/genserver"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/shape/statecodec"
 )
 
@@ -54,7 +55,7 @@ func Of[S any](group string, handlers ...Handler[S]) *Kind {
 			panic(fmt.Sprintf("entity: Of(%q): %v has two handlers", group, h.message))
 		}
 		byMessage[h.message] = h
-		registry.handled.LoadOrStore(handledIn{group, h.message}, []string(nil))
+		handled.LoadOrStore(handledIn{group, h.message}, []string(nil))
 		k.messages = append(k.messages, h.message)
 		if h.request != nil {
 			requests = append(requests, h.request)
@@ -99,18 +100,18 @@ func (k *Kind) App() func() app.App {
 	if c.Exposed != nil {
 		c.Exposed = Expose(c.Exposed.requests...) // an init function may have given them other names since
 	}
-	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*goType{}, contract: k.contract()}
+	a := &application{props: k.props(slices.Clone(k.Migrations)), config: c, release: k.release, handled: map[string]*gotypes.Type{}, contract: k.contract()}
 	a.keepsDay = k.Config.Remember == 0
 	for _, message := range k.messages {
-		registry.handled.Store(handledIn{k.group, message}, a.contract.Accept)
-		known, err := registry.find(message)
+		handled.Store(handledIn{k.group, message}, a.contract.Accept)
+		known, err := findType(message)
 		if err != nil {
 			continue // a protobuf message
 		}
-		if other := a.handled[known.name]; other != nil {
-			panic(fmt.Sprintf("entity: Of(%q): %v and %v have the same name: give one of them another with Register", k.group, other.t, known.t))
+		if other := a.handled[known.Name]; other != nil {
+			panic(fmt.Sprintf("entity: Of(%q): %v and %v have the same name: give one of them another with Register", k.group, other.Go, known.Go))
 		}
-		a.handled[known.name] = known
+		a.handled[known.Name] = known
 	}
 	return a.newHost
 }

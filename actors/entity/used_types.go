@@ -88,7 +88,7 @@ func (used *usedTypes) checkSent(u *unit, group string, msg any) error {
 		return err
 	}
 	c := shape.Contract{Types: map[string]shape.Shape{use.name(msg): shape.Of(use.t)}, Accept: u.app.contract.Accept}
-	if theirs, has := registry.handled.Load(handledIn{group, reflect.TypeOf(msg)}); has {
+	if theirs, has := handled.Load(handledIn{group, reflect.TypeOf(msg)}); has {
 		c.Accept = slices.Concat(c.Accept, theirs.([]string))
 	}
 	if err := checkTypes(c, u.dict, group); err != nil {

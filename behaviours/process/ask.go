@@ -6,6 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
@@ -65,16 +66,20 @@ func (a *asker) keep(r *relay) {
 	}
 }
 
-func (a *asker) answered(out outcome) bool {
+func (a *asker) answered(out outcome) (bool, error) {
+	a.tell(out)
+	return true, out.err
+}
+
+func (a *asker) tell(out outcome) {
 	msg := a.wrap(out)
 	if a.life != nil {
 		msg = &fired{owner: a.life, id: a.id, msg: msg}
 	}
 	a.proc.SendUserMessage(a.self, msg)
-	return true
 }
 
-func (a *asker) expired() { a.answered(outcome{err: a.late()}) }
+func (a *asker) expired() { a.tell(outcome{err: a.late()}) }
 
 func (a *asker) closed(r *relay) {
 	if r.port != nil {
@@ -85,7 +90,7 @@ func (a *asker) closed(r *relay) {
 func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
 	proc, ok := p.system.ProcessRegistry.GetLocal(to.GetId())
 	if !ok {
-		a.answered(outcome{err: fmt.Errorf("%w: call of %T to %s", ErrNoProc, req, to.GetId())})
+		a.tell(outcome{err: fmt.Errorf("%w: call of %T to %s", ErrNoProc, req, to.GetId())})
 		return
 	}
 	r := p.newRelay(p.newRef(), a, to, proc)
@@ -96,14 +101,15 @@ func (p *plane) ask(a *asker, to *actor.PID, req any, timeout time.Duration) {
 func (p *plane) askRemote(a *asker, to *actor.PID, req any, timeout time.Duration) {
 	t := p.connection.Load()
 	if t == nil {
-		a.answered(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
+		a.tell(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
 		return
 	}
 	buf := protocol.NewBuffer()
 	defer buf.Release()
 	body, err := buf.Encode(req)
 	if err != nil {
-		a.answered(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
+		gotypes.UsesOf(p.system).NoteFailure(err)
+		a.tell(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
 		return
 	}
 	r := &relay{plane: p, port: t.port, ref: p.newRef(), waiter: a, to: to}

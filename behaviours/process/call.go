@@ -89,7 +89,7 @@ func Respond(from From, value any, err error) bool {
 // with, unchanged.
 //
 // The target may be on another member, if something carries messages there (see Connect; a member does). Requests
-// and replies must then be protobuf messages of types that both members know, or nil: a call with another request fails
+// and replies must then be nil, or protobuf messages or types of RegisterTypes that both members know: a call with another request fails
 // with ErrUnsupported, with another reply with ErrBadReply. Errors come back as *RemoteError, *ExitError, or the sentinel
 // itself. If there is no connection to the member, or it is lost, the error is ErrNodeDown. If a connection breaks and is
 // replaced at once, a reply may be lost with it, and the error is ErrTimeout.

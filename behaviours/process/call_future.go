@@ -21,9 +21,12 @@ type future struct {
 
 var _ caller = (*future)(nil)
 
-// askedBy returns the request of a RequestFuture. Protoactor names its futures so, here and on other members.
+// isFuture goes by the name that Proto.Actor gives its futures, here and on other members.
+func isFuture(pid *actor.PID) bool { return strings.HasPrefix(pid.GetId(), "future") }
+
+// askedBy returns the request of a RequestFuture.
 func (p *plane) askedBy(sender *actor.PID, msg any) (*Request, bool) {
-	if !strings.HasPrefix(sender.GetId(), "future") {
+	if !isFuture(sender) {
 		return nil, false
 	}
 	return &Request{From: p.fromOf(sender), Body: msg}, true

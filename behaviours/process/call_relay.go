@@ -14,9 +14,9 @@ import (
 
 // A waiter is the caller for which a relay waits.
 type waiter interface {
-	answered(out outcome) bool // at most once; says whether the answer was taken
-	expired()                  // instead: its time is over
-	closed(r *relay)           // in any case: the relay waits no more
+	answered(out outcome) (isTaken bool, seen error) // at most once; returns the error that the caller gets
+	expired()                                        // instead: its time is over
+	closed(r *relay)                                 // in any case: the relay waits no more
 }
 
 // A relay waits for the answer to one call for a caller that cannot block: an actor that used Ask, or a caller on another
@@ -86,8 +86,9 @@ func (r *relay) deliver(_ uint64, out outcome) bool {
 	if !r.close() {
 		return false
 	}
-	r.counted().answered(out.err)
-	return r.waiter.answered(out)
+	isTaken, seen := r.waiter.answered(out)
+	r.counted().answered(seen)
+	return isTaken
 }
 
 func (r *relay) counted() countedCall {

@@ -1,8 +1,6 @@
 package process
 
 import (
-	"fmt"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
@@ -29,7 +27,7 @@ func CarryAs(as string, wrap func(body any) any) { protocol.CarryAs(as, wrap) }
 func outcomeOf(reply protocol.Payload) outcome {
 	value, err := reply.Decode()
 	if err != nil {
-		return outcome{err: fmt.Errorf("%w: %w", ErrBadReply, err)}
+		return outcome{err: badReply(err)}
 	}
 	return outcome{value: value}
 }

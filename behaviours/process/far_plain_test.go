@@ -54,7 +54,7 @@ func plainTarget(c actor.Context) {
 	case "panic":
 		panic("told to")
 	case "plain reply":
-		c.Respond("no protobuf")
+		c.Respond(neverDeclared{})
 	case "header":
 		c.Respond(wrapperspb.String(c.MessageHeader().Get("tenant")))
 	default:
@@ -129,7 +129,7 @@ func TestAContextWorksAlikeOnOneMemberAndAcrossTwo(t *testing.T) {
 			play: func(s *plainScene) { watch(s); s.w.sever("a:1", "b:1") }, want: []string{"terminated true AddressTerminated"}, farOnly: true,
 		},
 		"a request that is no protobuf message": {
-			play: func(s *plainScene) { s.do(func(c actor.Context) { s.await(c, "plain") }) }, want: []string{"true"}, farOnly: true,
+			play: func(s *plainScene) { s.do(func(c actor.Context) { s.await(c, neverDeclared{}) }) }, want: []string{"true"}, farOnly: true,
 		},
 		"a reply that is no protobuf message": {
 			play: func(s *plainScene) { s.do(func(c actor.Context) { s.await(c, wrapperspb.String("plain reply")) }) }, want: []string{"true"}, farOnly: true,

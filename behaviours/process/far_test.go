@@ -39,7 +39,7 @@ func farServer() *actor.Props {
 		case "nil":
 			process.Respond(req.From, nil, nil)
 		case "go value":
-			process.Respond(req.From, 7, nil)
+			process.Respond(req.From, neverDeclared{}, nil)
 		case "overload":
 			process.Respond(req.From, nil, fmt.Errorf("%w: 3 wait", process.ErrOverload))
 		case "ours":
@@ -67,8 +67,8 @@ func TestACallToAnotherMemberTellsApartHowItFailed(t *testing.T) {
 			{"echo", server(), text("echo"), nil, ""},
 			{"no such actor", actor.NewPID("b:1", "none"), text("echo"), []error{process.ErrNoProc}, "none"},
 			{"no such member", actor.NewPID("c:1", "none"), text("echo"), []error{process.ErrNodeDown, errCut}, "c:1"},
-			{"no protobuf request", server(), "echo", []error{process.ErrUnsupported}, "string"},
-			{"no protobuf reply", server(), text("go value"), []error{process.ErrBadReply}, "int"},
+			{"no protobuf request", server(), neverDeclared{}, []error{process.ErrUnsupported}, "neverDeclared"},
+			{"no protobuf reply", server(), text("go value"), []error{process.ErrBadReply}, "neverDeclared"},
 			{"wrong type", server(), text("nil"), []error{process.ErrBadReply}, "nil"},
 			{"overload", server(), text("overload"), []error{process.ErrOverload}, "3 wait"},
 			{"own error", server(), text("ours"), []error{errOurs}, "x: our own"},
@@ -327,9 +327,9 @@ func TestAMessageThatCannotCrossIsADeadLetter(t *testing.T) {
 				dead = append(dead, d.Message)
 			}
 		})
-		a.Root.Send(actor.NewPID("b:1", "x"), "no protobuf")
+		a.Root.Send(actor.NewPID("b:1", "x"), neverDeclared{})
 		a.Root.Send(actor.NewPID("c:1", "x"), text("no way"))
-		if len(dead) != 2 || dead[0] != "no protobuf" {
+		if len(dead) != 2 || dead[0] != (neverDeclared{}) {
 			t.Errorf("dead letters: %v", dead)
 		}
 	})

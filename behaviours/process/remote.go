@@ -44,7 +44,7 @@ func connect(system *actor.ActorSystem, carrier Carrier, beside *beside) *Port {
 	if !p.connection.CompareAndSwap(nil, t) {
 		panic("process: Connect twice for one actor system")
 	}
-	p.resolves.Do(func() { resolveFirst(system.ProcessRegistry, p.resolve) })
+	p.resolves.Do(func() { resolveFirst(system.ProcessRegistry, p.resolve, p.towardsOutsider) })
 	skipUsedIDs(system.ProcessRegistry, time.Now())
 	return t.port
 }
@@ -122,7 +122,7 @@ func (p *plane) resolve(pid *actor.PID) (actor.Process, bool) {
 // resolver or the new one. Both are right: no address of a member is known here yet. The race detector cannot know that.
 //
 //go:norace
-func resolveFirst(registry *actor.ProcessRegistryValue, resolve actor.AddressResolver) {
+func resolveFirst(registry *actor.ProcessRegistryValue, resolve actor.AddressResolver, wrapOthers func(actor.Process) actor.Process) {
 	if len(registry.RemoteHandlers) == 0 {
 		registry.RegisterAddressResolver(resolve)
 		return
@@ -132,7 +132,11 @@ func resolveFirst(registry *actor.ProcessRegistryValue, resolve actor.AddressRes
 		if process, ours := resolve(pid); ours {
 			return process, true
 		}
-		return former(pid)
+		process, isFound := former(pid)
+		if isFound {
+			process = wrapOthers(process)
+		}
+		return process, isFound
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
@@ -26,6 +27,7 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	defer buf.Release()
 	body, err := buf.Encode(req)
 	if err != nil {
+		gotypes.UsesOf(p.system).NoteFailure(err)
 		return nil, fmt.Errorf("process: call to %s: %w", to, err)
 	}
 	s := p.slots.get()

@@ -2,6 +2,7 @@ package process
 
 import (
 	"strings"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -41,3 +42,73 @@ func (t *connection) senderOf(address string, n *wire.Note) (sender *actor.PID) 
 	}
 	return sender
 }
+
+// An outsider cannot reach a member's address either. So a message to it whose sender is on another member names a returnPath as its sender.
+
+// returnPathLasts is how long an outsider can answer an actor of another member, after the latest message of that actor.
+const returnPathLasts = 10 * time.Minute
+
+// An outsiderProcess is the process that Proto.Actor's remote has for an outsider.
+type outsiderProcess struct {
+	actor.Process
+	plane *plane
+}
+
+func (p *plane) towardsOutsider(remote actor.Process) actor.Process {
+	return outsiderProcess{remote, p}
+}
+
+// SendUserMessage implements actor.Process.
+func (o outsiderProcess) SendUserMessage(pid *actor.PID, msg any) {
+	envelope, has := msg.(*actor.MessageEnvelope)
+	if has && o.plane.isOnOtherMember(envelope.Sender) {
+		msg = &actor.MessageEnvelope{Header: envelope.Header, Message: envelope.Message, Sender: o.plane.returnPathTo(envelope.Sender)}
+	}
+	o.Process.SendUserMessage(pid, msg)
+}
+
+func (p *plane) isOnOtherMember(pid *actor.PID) bool {
+	t := p.connection.Load()
+	if pid == nil || t == nil || t.beside == nil {
+		return false
+	}
+	return !p.local(pid) && t.beside.member(pid.GetAddress())
+}
+
+// A returnPath takes an outsider's replies to an actor of another member. That of a future ends with the reply.
+type returnPath struct {
+	system *actor.ActorSystem
+	to     *actor.PID
+	expiry *time.Timer
+}
+
+func (p *plane) returnPathTo(sender *actor.PID) *actor.PID {
+	self := &actor.PID{Address: p.system.Address(), Id: "gendac/return/" + sender.GetAddress() + "/" + sender.GetId(), RequestId: sender.GetRequestId()}
+	path := &returnPath{system: p.system, to: sender, expiry: time.AfterFunc(returnPathLasts, func() { p.system.ProcessRegistry.Remove(self) })}
+	if _, isNew := p.system.ProcessRegistry.Add(path, self.GetId()); !isNew {
+		path.expiry.Stop()
+		known, _ := p.system.ProcessRegistry.GetLocal(self.GetId())
+		if known, is := known.(*returnPath); is {
+			known.expiry.Reset(returnPathLasts)
+		}
+	}
+	return self
+}
+
+// SendUserMessage implements actor.Process.
+func (r *returnPath) SendUserMessage(self *actor.PID, msg any) {
+	if isFuture(r.to) {
+		r.expiry.Reset(0)
+	}
+	if id := self.GetRequestId(); id != r.to.GetRequestId() { // one slot serves many calls
+		r.system.Root.Send(&actor.PID{Address: r.to.GetAddress(), Id: r.to.GetId(), RequestId: id}, msg)
+		return
+	}
+	r.system.Root.Send(r.to, msg)
+}
+
+// SendSystemMessage implements actor.Process. A returnPath carries only replies.
+func (*returnPath) SendSystemMessage(*actor.PID, any) {}
+
+// Stop implements actor.Process.
+func (*returnPath) Stop(*actor.PID) {}

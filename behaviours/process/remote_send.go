@@ -3,10 +3,10 @@ package process
 import (
 	"errors"
 	"log/slog"
-	"strings"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
@@ -76,7 +76,8 @@ func (f *remoteProcess) lossOf(pid *actor.PID, envelope any, why error) func() {
 // unsendable reports a message that cannot cross members, which is a mistake of the program. A future that waits for the message fails.
 func (f *remoteProcess) unsendable(pid *actor.PID, why error) {
 	f.system.Logger().Error("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
-	if strings.HasPrefix(pid.GetId(), "future") {
+	gotypes.UsesOf(f.system).NoteFailure(why)
+	if isFuture(pid) {
 		f.SendUserMessage(pid, &actor.DeadLetterResponse{})
 	}
 }
@@ -92,6 +93,9 @@ func (t *connection) Noted(address string, n *wire.Note) {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
 		if sender != nil {
 			system.Root.Send(sender, &actor.DeadLetterResponse{Target: to})
+		}
+		if isFuture(to) { // it need not wait for its timeout
+			system.Root.Send(to, &actor.DeadLetterResponse{})
 		}
 		return
 	}

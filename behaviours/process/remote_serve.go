@@ -1,9 +1,11 @@
 package process
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
@@ -50,23 +52,38 @@ func (m *remoteCaller) incarnation() uint64  { return m.peer().Incarnation() }
 func (m *remoteCaller) waits(uint64) bool    { return true }
 
 func (m *remoteCaller) deliver(seq uint64, out outcome) bool {
+	isSent, _ := m.answer(seq, out)
+	return isSent
+}
+
+// answer sends an outcome, and returns the error that the caller gets.
+func (m *remoteCaller) answer(seq uint64, out outcome) (isSent bool, err error) {
 	if out.err != nil {
-		return m.peer().Fail(seq, out.err)
+		return m.peer().Fail(seq, out.err), out.err
 	}
 	buf := protocol.NewBuffer()
 	defer buf.Release()
 	reply, err := buf.Encode(out.value)
 	if err != nil {
-		return m.peer().Fail(seq, fmt.Errorf("%w: %w", ErrBadReply, err))
+		gotypes.UsesOf(m.peer().System()).NoteFailure(err)
+		return m.answer(seq, outcome{err: badReply(err)})
 	}
-	return m.deliverPayload(seq, reply)
+	return m.answerWith(seq, reply)
+}
+
+func (m *remoteCaller) answerWith(seq uint64, reply protocol.Payload) (isSent bool, _ error) {
+	switch err := m.peer().Reply(seq, reply); {
+	case errors.Is(err, ErrUnsupported): // the reply is too large
+		return m.answer(seq, outcome{err: badReply(err)})
+	case err != nil: // the caller's member is lost, which is no failure of the target. A full link may still take the short answer
+		return m.peer().Fail(seq, badReply(err)), nil
+	}
+	return true, nil
 }
 
 func (m *remoteCaller) deliverPayload(seq uint64, reply protocol.Payload) bool {
-	if err := m.peer().Reply(seq, reply); err != nil { // the reply may be too large: the caller need not wait for it
-		return m.peer().Fail(seq, fmt.Errorf("%w: %v", ErrBadReply, err)) //nolint:errorlint // ErrUnsupported would say that the call was not handled
-	}
-	return true
+	isSent, _ := m.answerWith(seq, reply)
+	return isSent
 }
 
 // A servedCall is one call of another member, for which a relay waits.
@@ -77,6 +94,7 @@ type servedCall struct {
 
 var _ waiter = servedCall{}
 
-func (c servedCall) answered(out outcome) bool { return c.member.deliver(c.seq, out) }
-func (c servedCall) expired()                  {} // it knows the time itself
-func (c servedCall) closed(*relay)             { c.member.peer().Served(c.seq) }
+func (c servedCall) answered(out outcome) (bool, error) { return c.member.answer(c.seq, out) }
+
+func (c servedCall) expired()      {} // it knows the time itself
+func (c servedCall) closed(*relay) { c.member.peer().Served(c.seq) }

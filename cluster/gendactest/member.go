@@ -12,6 +12,7 @@ import (
 
 	"github.com/gendac/gendac/actors/active"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 	"github.com/gendac/gendac/cluster/admin"
@@ -92,6 +93,7 @@ func (r *run) start(name string, file *spec.Spec) error {
 	m.upgraded = r.machines[name].upgraded
 	m.system.ProcessRegistry.Address = r.net.addresses.of(name)
 	m.port = process.Connect(m.system, m)
+	gotypes.UsesOf(m.system).Failed = func(err error) { r.judge.find("type", "a message cannot leave %s: %v", name, err) }
 	number := uint64(len(r.everybody))
 	cfg := assembly.Config{
 		Name: name, Open: r.applicant(name), Own: own, Addressed: true, Discovery: "simulated", System: m.system, Placement: r.judge.watchedPlacement(program.Placement), Fence: m.fence,

@@ -19,7 +19,8 @@ func groupOf(first Application, l layout) Group {
 }
 
 // Pair declares one active and one standby, on different members. An actor runs only on the active member, unless it is Warm. Without a
-// second member, the active runs alone. Call it through node.Node.Active and active.Call, with protobuf messages. Pair panics if
+// second member, the active runs alone. Call it through node.Node.Active and active.Call, with protobuf messages or types of
+// process.RegisterTypes. Pair panics if
 // run is nil.
 func Pair[R Runnable](name string, run R) Group {
 	return groupOf(App(name, run), layout{form: pairForm})

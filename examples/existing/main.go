@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -31,13 +32,22 @@ applications: {till: {failover: fast}}
 groups: [{name: till, members: [a1, b1], pair: {active: [till]}}]
 `
 
+// The messages between members are plain structs. Proto.Actor's own remote still needs protobuf.
+type (
+	pay   struct{ Cents int64 }
+	total struct{ Cents int64 }
+)
+
 type till struct{ taken int64 }
 
 func (t *till) Receive(ctx actor.Context) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
 		fmt.Println("the till is here, in process", os.Getpid())
-	case *wrapperspb.Int64Value:
+	case *pay:
+		t.taken += msg.Cents
+		ctx.Respond(total{t.taken})
+	case *wrapperspb.Int64Value: // from a client that is no member
 		t.taken += msg.GetValue()
 		ctx.Respond(wrapperspb.Int64(t.taken))
 	}
@@ -59,13 +69,14 @@ func main() {
 		log.Fatal(err)
 	}
 	for ; ; time.Sleep(time.Second) {
-		taken, err := system.Root.RequestFuture(pid, wrapperspb.Int64(1), 5*time.Second).Result()
+		taken, err := system.Root.RequestFuture(pid, &pay{Cents: 1}, 5*time.Second).Result()
 		fmt.Println(name, "pays 1; taken so far:", taken, err)
 	}
 }
 
 // join makes the system a member of the cluster, and returns a PID that leads to the till, wherever that is.
 func join(name string, system *actor.ActorSystem, apps app.Registry) (*actor.PID, error) {
+	process.RegisterTypes(pay{}, total{})
 	what, err := spec.Parse([]byte(cluster))
 	if err != nil {
 		return nil, err

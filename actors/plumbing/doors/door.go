@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -43,6 +44,7 @@ type recipient struct {
 	to    *actor.PID
 	proc  actor.Process
 	calls outcome.Counter
+	types *gotypes.Uses
 
 	departure *departure.Departure
 	closed    closedDoor
@@ -86,7 +88,7 @@ func Open(system *actor.ActorSystem, instance string, epoch uint64, role Role, t
 	defer registering.Unlock()
 	target := &recipient{
 		role: role, to: to, proc: proc, calls: outcome.Counter{Board: process.Outcomes(system), Subject: outcome.Subject{Instance: instance}},
-		departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
+		types: gotypes.UsesOf(system), departure: departure.Of(role), closed: closedDoor{system: system, instance: instance, epoch: epoch},
 	}
 	d := doorOf(system, id)
 	target.closed.sentBack = &sentBack{}
@@ -229,6 +231,10 @@ func (d *Door) Offer(me *actor.PID, envelope any, router string, number uint64) 
 		Refuse(me, msg)
 		return nil
 	}
+	if report, is := msg.(FailureReport); is {
+		report.addTo(d.TallyFor(nil))
+		return nil
+	}
 	if target.departure.Phase() != departure.Open { // the door may not be shut yet
 		target.closed.SendRouted(me, envelope, router, number)
 		return nil
@@ -252,6 +258,7 @@ func (d *Door) Offer(me *actor.PID, envelope any, router string, number uint64) 
 	if !meter.HasRoom() {
 		return func() { Overflow(target.closed.system, &meter.Account, me, envelope) }
 	}
+	target.noteType(msg)
 	meter.Add(SizeOf(envelope))
 	toInstance := func(ticketed departure.Stamp) {
 		target.proc.SendUserMessage(target.to, &Message{target: target, isServed: d.handler.Load() != nil, envelope: envelope, stamp: ticketed})
@@ -260,6 +267,13 @@ func (d *Door) Offer(me *actor.PID, envelope any, router string, number uint64) 
 		target.closed.SendRouted(me, envelope, router, number)
 	}
 	return nil
+}
+
+func (r *recipient) noteType(msg any) {
+	if call, is := msg.(*process.Request); is {
+		msg = call.Body
+	}
+	r.types.Note(msg)
 }
 
 // SendSystemMessage implements actor.Process. It lets callers watch the instance.

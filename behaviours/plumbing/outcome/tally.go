@@ -78,6 +78,9 @@ func (t *Tally) AddMany(n int, kind Kind, key string, why error) {
 	}
 }
 
+// Retract takes back an Answered, because its caller could not use the answer.
+func (t *Tally) Retract() { t.successes[Answered].Add(-1) }
+
 func (s *Sample) add(n int, kind Kind, key, why string) {
 	s.Counts[kind] += n
 	s.Key, s.Why = key, why
@@ -98,7 +101,7 @@ func (t *Tally) Close(now time.Time) (_ Verdict, hasChanged bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for kind := range t.successes {
-		n := int(t.successes[kind].Swap(0))
+		n := max(0, int(t.successes[kind].Swap(0))) // Retract may concern the sample before
 		t.all.present.Counts[kind], t.callers.present.Counts[kind] = n, n
 	}
 	t.noteCrashes(t.all.present, now)

@@ -44,6 +44,7 @@ var rows = []row{
 	{name: "`RequestFuture` on the same member, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.near.request) }},
 	{name: "`active.Call` on the same member, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.near.call) }},
 	{name: "`active.Call` from another member, 64 callers", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.call) }},
+	{name: "the same with a Go struct, beside bare protobuf", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.callWithStruct) }},
 }
 
 func inBatches(n int, play func(n int) error) (err error) {
@@ -80,6 +81,15 @@ func (c client) call() error {
 		return c.request()
 	}
 	_, err := active.Call[*wrapperspb.StringValue](context.Background(), c.target, question)
+	return err
+}
+
+// callWithStruct is call on the bare side, where only protobuf crosses processes.
+func (c client) callWithStruct() error {
+	if c.target == nil {
+		return c.request()
+	}
+	_, err := active.Call[greeting](context.Background(), c.target, greeting{Text: question.GetValue()})
 	return err
 }
 

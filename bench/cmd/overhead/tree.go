@@ -6,6 +6,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/emptypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // The top actor answers each of these orders when its work is done.
@@ -14,6 +16,11 @@ type (
 	grow   int      // so many idle children start
 	prune  struct{} // all children stop
 )
+
+// A greeting is answered with itself.
+type greeting struct{ Text string }
+
+func init() { process.RegisterTypes(greeting{}, stream(0), grow(0), prune{}) }
 
 var treeProps = actor.PropsFromProducer(func() actor.Actor { return &top{} })
 
@@ -24,7 +31,7 @@ type top struct {
 
 func (t *top) Receive(c actor.Context) {
 	switch msg := c.Message().(type) {
-	case *wrapperspb.StringValue:
+	case *wrapperspb.StringValue, greeting:
 		c.Respond(msg)
 	case *wrapperspb.Int64Value:
 		t.notes++

@@ -144,8 +144,8 @@ func (p *puppet) handle(c actor.Context, msg any) (reply any) {
 		p.end(false)
 	case *actor.Stopping:
 		p.end(true)
-	case *wrapperspb.Int64Value:
-		return p.work(c, int(msg.GetValue()))
+	case *wrapperspb.Int64Value, job, *job:
+		return p.work(c, numberOf(msg))
 	}
 	return nil
 }
@@ -257,7 +257,7 @@ func (b *book) Receive(c actor.Context) {
 		b.replayed++
 	case *persistence.ReplayComplete:
 		b.judgeReplay(b.part, b.self, b.replayed)
-	case *wrapperspb.Int64Value:
+	case *wrapperspb.Int64Value, job, *job:
 		b.puppet.Receive(c)
 		b.PersistReceive(&emptypb.Empty{})
 		b.countEvent(b.part)
@@ -320,7 +320,7 @@ func puppetMachine(fresh func() *puppet) genstatem.Spec[string, *puppet] {
 // peerProps make the second application, which all programs of a cluster share.
 var peerProps = actor.PropsFromFunc(func(c actor.Context) {
 	switch c.Message().(type) {
-	case *wrapperspb.Int64Value:
+	case *wrapperspb.Int64Value, job, *job:
 		c.Respond(note("answer of the peer"))
 	case *actor.Stopping:
 		time.Sleep(50 * time.Millisecond)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A play is one run of a sample, with all that was seen in it.
@@ -118,8 +120,8 @@ func (p *play) describe(v any) string {
 		default:
 			return p.general(id)
 		}
-	case *wrapperspb.Int64Value:
-		return fmt.Sprint("message ", v.GetValue())
+	case *wrapperspb.Int64Value, job, *job:
+		return fmt.Sprintf("message %d, a %T", numberOf(v), v)
 	case *wrapperspb.StringValue:
 		return v.GetValue()
 	case *actor.Touched:
@@ -147,10 +149,25 @@ func (p *play) isPastComparison() bool {
 	return !p.until.IsZero()
 }
 
-func (p *play) message(st step) *wrapperspb.Int64Value {
+// A job is a message of the script as a Go value.
+type job struct{ Number int }
+
+func init() { process.RegisterTypes(job{}) }
+
+func numberOf(msg any) int {
+	switch msg := msg.(type) {
+	case job:
+		return msg.Number
+	case *job:
+		return msg.Number
+	}
+	return int(msg.(*wrapperspb.Int64Value).GetValue())
+}
+
+func (p *play) message(st step) any {
 	defer p.lock()()
 	p.deeds[st.id] = st.deeds
-	return wrapperspb.Int64(int64(st.id))
+	return []any{wrapperspb.Int64(int64(st.id)), job{st.id}, &job{st.id}}[(uint64(st.id)+p.seed)%3]
 }
 
 // takeEffect counts that a part has got a message. The actors of a killed member still run in this process, and have no effects.
@@ -165,7 +182,7 @@ func (p *play) takeEffect(id, part int, system *actor.ActorSystem) (deeds []deed
 
 func (p *play) expectAgain(msg any, part int) {
 	defer p.lock()()
-	p.stashed[effect{int(msg.(*wrapperspb.Int64Value).GetValue()), part}]++
+	p.stashed[effect{numberOf(msg), part}]++
 }
 
 func (p *play) countEvent(part int) {

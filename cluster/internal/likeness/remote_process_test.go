@@ -82,6 +82,27 @@ func TestAProcessThatIsNoMemberIsAnsweredWhereverTheActiveRuns(t *testing.T) {
 	}
 }
 
+func TestAFutureThatIsForwardedToAProcessThatIsNoMemberIsAnswered(t *testing.T) {
+	outsider := withRemote(newSystem())
+	echo := outsider.Root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
+		if msg, is := c.Message().(*wrapperspb.Int64Value); is {
+			c.Respond(msg)
+		}
+	}))
+	systems := map[string]*actor.ActorSystem{"proxy": withRemote(newSystem()), "remote": withRemote(newSystem()), "lent": newSystem(), "own": nil}
+	nodes := startMembers(t, actor.PropsFromFunc(func(c actor.Context) {
+		if _, is := c.Message().(*wrapperspb.Int64Value); is {
+			c.Forward(actor.NewPID(echo.GetAddress(), echo.GetId()))
+		}
+	}), systems)
+	for name, n := range nodes {
+		reply, err := n.System().Root.RequestFuture(must(n.Active("proxy")).Router(), wrapperspb.Int64(7), realPatience/6).Result()
+		if got, _ := reply.(*wrapperspb.Int64Value); got.GetValue() != 7 {
+			t.Errorf("from %s: %v, %v", name, reply, err)
+		}
+	}
+}
+
 func TestARemoteThatIsStartedTooLateEndsTheMember(t *testing.T) {
 	n := startMembers(t, peerProps, map[string]*actor.ActorSystem{"a": nil})["a"]
 	withRemote(n.System())

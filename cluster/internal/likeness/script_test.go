@@ -57,7 +57,7 @@ func (p *play) runScript(enter func(step) entrance) {
 }
 
 func (p *play) send(st step, e entrance) {
-	root, msg, sequence := e.system.Root, any(p.message(st)), fmt.Sprint("reply to ", st.id)
+	root, msg, sequence := e.system.Root, p.message(st), fmt.Sprint("reply to ", st.id)
 	switch st.way {
 	case "call":
 		if reply, err := p.call(st, e, patience); err == nil { // see callFails

@@ -5,11 +5,12 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// GoPrefix begins the type name of a registered Go type. No name of a protobuf message has a colon.
-const GoPrefix = "go:"
+// GoPrefix begins the type name of a registered Go type.
+const GoPrefix = gotypes.Prefix
 
 // IsGo reports whether a type name is that of a registered Go type, whose body is JSON.
 func IsGo(name string) bool { return strings.HasPrefix(name, GoPrefix) }

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"reflect"
 	"strconv"
-
-	"google.golang.org/protobuf/proto"
 )
 
 type (
@@ -17,9 +15,8 @@ type (
 )
 
 // CodecOf returns Marshal and Unmarshal for the values of a type that has passed Check. It examines the type once, and not for each message.
-func CodecOf[T any]() (Encoder, Decoder) {
-	_, isProto := any(new(T)).(proto.Message)
-	s := shapeOf(reflect.TypeFor[T]())
+func CodecOf(t reflect.Type) (Encoder, Decoder) {
+	isProto, s := isMessage(t), shapeOf(t)
 	isPlain := !isProto && !s.doubtful && !s.oneof
 	unmarshal := Unmarshal
 	if isPlain {
@@ -31,19 +28,20 @@ func CodecOf[T any]() (Encoder, Decoder) {
 				return append(buf, data...), nil
 			}
 		}
-		value := msg.(T)
-		data, err := Marshal(&value)
+		value := reflect.New(t)
+		value.Elem().Set(reflect.ValueOf(msg))
+		data, err := Marshal(value.Interface())
 		return append(buf, data...), err
 	}
 	decode := func(data []byte) (any, error) {
-		var value T
-		err := unmarshal(data, &value)
-		return value, err
+		value := reflect.New(t)
+		err := unmarshal(data, value.Interface())
+		return value.Elem().Interface(), err
 	}
-	switch any(new(T)).(type) {
-	case *int:
+	switch t {
+	case reflect.TypeFor[int]():
 		return integerCodec[int](decode)
-	case *int64:
+	case reflect.TypeFor[int64]():
 		return integerCodec[int64](decode)
 	}
 	return encode, decode

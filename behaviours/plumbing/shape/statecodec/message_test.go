@@ -10,7 +10,7 @@ import (
 
 func encodesAsMarshal[T any](t *testing.T, values ...T) {
 	t.Helper()
-	encode, decode := CodecOf[T]()
+	encode, decode := CodecOf(reflect.TypeFor[T]())
 	for _, value := range values {
 		want, wantErr := Marshal(&value)
 		got, err := encode([]byte(">"), value)

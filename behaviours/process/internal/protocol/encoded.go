@@ -9,6 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 )
 
 // Encoded is a protobuf message as bytes. The zero value stands for nil.
@@ -45,13 +47,16 @@ func (e Encoded) Decode() (proto.Message, error) {
 	return msg, nil
 }
 
-// TypeName returns name as a string. It allocates nothing if name is that of a protobuf message of this program.
+// TypeName returns name as a string. It allocates nothing if name is that of a message of this program.
 func TypeName(name []byte) string {
 	if len(name) == 0 {
 		return ""
 	}
 	if known, ok := messageTypes.snapshot()[string(name)]; ok {
 		return known.name
+	}
+	if known, ok := gotypes.InternForActors(name); ok {
+		return known
 	}
 	text := string(name)
 	_, _ = messageTypes.find(text) // caches a known name; an unknown one is an error only when it is decoded

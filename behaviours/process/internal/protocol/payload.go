@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/reasons"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
@@ -37,7 +38,7 @@ type Payload struct {
 // typeURLPrefix is what a protobuf Any has before the name of its message.
 const typeURLPrefix = "type.googleapis.com/"
 
-// Encode puts a message, which must be a protobuf message or nil, into the empty buffer.
+// Encode puts a message, which may be nil, into the empty buffer.
 func (b *Buffer) Encode(msg any) (Payload, error) {
 	var out Payload
 	if c, ok := msg.(Carried); ok {
@@ -46,13 +47,14 @@ func (b *Buffer) Encode(msg any) (Payload, error) {
 	if msg == nil {
 		return out, nil
 	}
-	m, ok := msg.(proto.Message)
-	if !ok {
-		return Payload{}, fmt.Errorf("%w: %T is no protobuf message, and only those cross members", reasons.ErrUnsupported, msg)
-	}
 	var err error
-	if out.Body, err = Encode(b.bytes, m); err != nil {
-		return Payload{}, fmt.Errorf("%w: %T: %w", reasons.ErrUnsupported, msg, err)
+	if m, isProto := msg.(proto.Message); !isProto {
+		out.Body.Type, out.Body.Data, err = gotypes.Marshal(b.bytes, msg)
+	} else if out.Body, err = Encode(b.bytes, m); err != nil {
+		err = fmt.Errorf("%T: %w", msg, err)
+	}
+	if err != nil {
+		return Payload{}, fmt.Errorf("%w: %w", reasons.ErrUnsupported, err)
 	}
 	b.bytes = out.Body.Data
 	return out, nil
@@ -60,7 +62,7 @@ func (b *Buffer) Encode(msg any) (Payload, error) {
 
 // Decode returns a new message, in its envelope if it has one.
 func (p Payload) Decode() (any, error) {
-	msg, err := p.Body.Decode()
+	msg, err := p.decodeBody()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", reasons.ErrUnsupported, err)
 	}
@@ -72,6 +74,13 @@ func (p Payload) Decode() (any, error) {
 		return nil, fmt.Errorf("%w: envelope %.200q", reasons.ErrUnsupported, p.As)
 	}
 	return wrap.(func(any) any)(msg), nil
+}
+
+func (p Payload) decodeBody() (any, error) {
+	if strings.HasPrefix(p.Body.Type, gotypes.Prefix) {
+		return gotypes.Unmarshal(p.Body.Type, p.Body.Data)
+	}
+	return p.Body.Decode()
 }
 
 // Wire returns the payload for a wire.Frame. It shares the bytes of the message.

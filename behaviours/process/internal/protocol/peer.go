@@ -56,6 +56,9 @@ func (t *Port) asked(from *Peer, seq uint64, target []byte, req Payload, within 
 // Incarnation returns that of the other member.
 func (m *Peer) Incarnation() uint64 { return m.born }
 
+// System returns the actor system of this member.
+func (m *Peer) System() *actor.ActorSystem { return m.port.system }
+
 // Reply answers a call.
 func (m *Peer) Reply(seq uint64, reply Payload) error {
 	ref := Ref{m.born, seq}
