@@ -82,9 +82,9 @@ func (t *turn) whyHere(isOver bool) string {
 	}
 }
 
-// reasonOf joins the reason of an activation to a sentence. The reasons of a start without a predecessor are no clauses.
+// reasonOf joins the reason of an activation to a sentence. A purpose, or the reason of a start without a predecessor, is no clause.
 func reasonOf(why string) string {
-	if strings.HasPrefix(why, firstStart) || strings.HasPrefix(why, startAfterStop) {
+	if strings.HasPrefix(why, firstStart) || strings.HasPrefix(why, startAfterStop) || strings.HasPrefix(why, "to ") {
 		return " (" + why + ")"
 	}
 	return ", because " + why

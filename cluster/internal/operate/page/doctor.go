@@ -71,14 +71,15 @@ func (v *visit) checkups(ctx context.Context, s admin.Status) ([]admin.Checkup, 
 	return append(asked, others...), err
 }
 
-// withFindings returns the findings, and the alarms that are not among them, the most urgent first.
+// withFindings returns the alarms, and the findings that are not among them, the most urgent first. The doctor names the member of an alarm
+// before its text, and the overview after it.
 func withFindings(alarms, found []admin.Alarm) []admin.Alarm {
 	texts := map[string]bool{}
-	for _, a := range found {
-		_, ofMember, _ := strings.Cut(a.Text, ": ")
-		texts[a.Text], texts[ofMember] = true, true
+	for _, a := range alarms {
+		plain, _, _ := strings.Cut(a.Text, " (on ")
+		texts[a.Text], texts[a.Member+": "+plain] = true, true
 	}
-	all := slices.Concat(found, slices.DeleteFunc(slices.Clone(alarms), func(a admin.Alarm) bool { return texts[a.Text] }))
+	all := slices.Concat(slices.DeleteFunc(slices.Clone(found), func(a admin.Alarm) bool { return texts[a.Text] }), alarms)
 	rank := func(a admin.Alarm) int {
 		return slices.Index([]string{admin.Critical, admin.Warning, admin.Notice}, a.Severity)
 	}
