@@ -53,8 +53,14 @@ func TestDeclaredTypesCrossMembersAsWhatTheyWere(t *testing.T) {
 		server := b.Root.Spawn(genserver.Props(func() genserver.Server { return echoServer{casts: casts} }))
 		to := actor.NewPID("b:1", server.GetId())
 		for _, msg := range []any{
-			deposit{Cents: 1 << 60, Notes: map[string][]string{"ä": {"<b>"}}, Extra: "text"}, &deposit{Cents: 5}, receipt{1}, &receipt{2}, (*receipt)(nil),
-			reason("late"), page[receipt]{Items: []receipt{{3}}}, "text", 7, []byte{0, 255},
+			deposit{Cents: 1 << 60, Notes: map[string][]string{"ä": {"<b>"}}, Extra: "text"},
+			&deposit{Cents: 5},
+			receipt{1},
+			&receipt{2}, (*receipt)(nil),
+			reason("late"),
+			page[receipt]{Items: []receipt{{3}}},
+			"text", 7,
+			[]byte{0, 255},
 		} {
 			called, callErr := process.Call[any](t.Context(), a, to, msg)
 			asked, askErr := a.Root.RequestFuture(to, msg, time.Second).Result()
@@ -106,8 +112,14 @@ func TestATypeThatWouldArriveChangedIsRefusedWhereItIsDeclared(t *testing.T) {
 		example any
 		want    string
 	}{
-		{hidden{cents: 1}, "hidden.cents"}, {&nested{}, "hidden.cents"}, {channel{}, "channel.Done"}, {callback{}, "callback.Steps"}, {failure{}, "failure.Err"},
-		{nil, "argument 1 is nil"}, {cached{}, "<nil>"}, {text("protobuf"), "<nil>"},
+		{hidden{cents: 1}, "hidden.cents"},
+		{&nested{}, "hidden.cents"},
+		{channel{}, "channel.Done"},
+		{callback{}, "callback.Steps"},
+		{failure{}, "failure.Err"},
+		{nil, "argument 1 is nil"},
+		{cached{}, "<nil>"},
+		{text("protobuf"), "<nil>"},
 	} {
 		func() {
 			defer func() {

@@ -111,7 +111,8 @@ func TestRecordsAreStoredWhole(t *testing.T) {
 		},
 	} {
 		for i := range reflect.ValueOf(v).Elem().NumField() {
-			if reflect.ValueOf(v).Elem().Field(i).IsZero() {
+			isStored := reflect.TypeOf(v).Elem().Field(i).Tag.Get("json") != "-"
+			if isStored && reflect.ValueOf(v).Elem().Field(i).IsZero() {
 				t.Fatalf("the test leaves field %d of %T out", i, v)
 			}
 		}
