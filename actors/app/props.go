@@ -58,7 +58,7 @@ type Actor struct {
 	Name  string
 	Props *actor.Props
 	// Warm runs the actor on standbys too, where it can follow the active's state. It gets no calls there, and gets Promoted when it
-	// becomes active. An active that becomes a standby is stopped and spawned anew.
+	// becomes active. An active that becomes a standby is stopped and spawned anew, and so is a standby with a persistent actor at its promotion.
 	Warm bool
 	// Unchecked lets a message take any time while the instance runs.
 	Unchecked bool
@@ -108,9 +108,11 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 	within, cancel := context.WithTimeout(ctx, startAtMost)
 	defer cancel()
 	guard := a.now.Swap(nil)
-	if guard != nil {
-		err = guard.promote(ctx, s)
-	} else {
+	needsTree := guard == nil
+	if !needsTree {
+		needsTree, err = guard.promote(ctx, s)
+	}
+	if needsTree {
 		guard = newGuard(&a.declared, ctx, s)
 		_, err = process.StartWait(within, topSpawner{ctx.System().Root, guard}, a.declared.Props, guard.takeName(a.declared.Name))
 	}

@@ -73,13 +73,15 @@ func (g *mailGuard) abandon(how string) error {
 // longDumpAfter lets the failover go before a dump of the stacks that would hold it up.
 const longDumpAfter = 3 * time.Second
 
+const noStack = "not found, or left out because a dump of all goroutines could have cost the lease"
+
 // locate logs a hang with its stack, and adds the place where it blocks.
 func (g *mailGuard) locate(hang hangs.Hang, blocked stall) hangs.Hang {
 	stack := blocked.stack()
 	if where := stacks.Where(stack); where != "" {
 		hang.Why += ", in " + where
 	}
-	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", hang.Why), slog.String("stack", stack))
+	g.role().Logger().Error("the application's actors are abandoned", slog.String("reason", hang.Why), slog.String("stack", cmp.Or(stack, noStack)))
 	return hang
 }
 

@@ -25,18 +25,24 @@ func (a *treeActor) promote() {
 	}
 }
 
-// promote gives the tree of a standby the active role, once the goroutines of the standby have ended.
-func (g *mailGuard) promote(role *Context, s Start) error {
+// promote gives the tree of a standby the active role, once the goroutines of the standby have ended. It ends a tree with a persistent actor
+// instead: that actor has replayed its journal before the former active's last events, and would replace them.
+func (g *mailGuard) promote(role *Context, s Start) (hasEnded bool, err error) {
 	select {
 	case <-g.role().workEnded():
 	case <-role.Done():
-		return fmt.Errorf("app: a function of Go of the standby has not returned: %w", context.Cause(role))
+		return false, fmt.Errorf("app: a function of Go of the standby has not returned: %w", context.Cause(role))
+	}
+	g.journals().Close()
+	if g.journals().HasWriters() {
+		err = g.end()
+		return err == nil, err
 	}
 	g.enter(role, s)
 	for _, a := range g.tree.living() {
 		a.proc.SendUserMessage(a.pid, promotion{})
 	}
-	return nil
+	return false, nil
 }
 
 // awaitPromoted returns when the actors that get calls have handled Promoted.

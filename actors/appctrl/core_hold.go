@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	journals "github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
 // The pause before a failed stop is retried doubles from firstRetry up to lastRetry.
@@ -41,9 +42,6 @@ func (t *turn) hold(why string, calling bool) {
 	t.tell()
 }
 
-// writeInFlight is the Err of a stop that waits for a persistent actor's provider.
-const writeInFlight = "a write to a journal has not returned, and could replace those of a successor"
-
 // discardAfterWrites discards the value, but holds an active role as a failed stop while a write to one of its journals is in flight.
 func (t *turn) discardAfterWrites(abandon bool) {
 	if !t.in.Writing {
@@ -54,7 +52,7 @@ func (t *turn) discardAfterWrites(abandon bool) {
 	t.Phase = Stopping
 	t.Calling = false
 	t.Waits = 0
-	t.Unstopped = &failedStop{Err: writeInFlight, Calling: abandon, AwaitsWrite: true}
+	t.Unstopped = &failedStop{Err: journals.WriteInFlight, Calling: abandon, AwaitsWrite: true}
 	t.do(revoke{Gen: t.Gen}, arm{Gen: t.Gen, What: retryDeadline, After: writePoll})
 	t.tell()
 }

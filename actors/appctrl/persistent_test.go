@@ -3,7 +3,9 @@ package appctrl_test
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -71,6 +73,55 @@ func TestNoWriteIsAcknowledgedAfterTheRoleIsLost(t *testing.T) {
 				c.lose(s)
 				time.Sleep(10 * time.Minute)
 				s.saw(t, c.want)
+			})
+		})
+	}
+}
+
+// A tally counts its events, and writes a snapshot when it stops.
+type tally struct {
+	persistence.Mixin
+	events int
+}
+
+func (a *tally) Receive(ctx actor.Context) {
+	switch ctx.Message().(type) {
+	case *durationpb.Duration:
+		a.events++
+	case *actor.Stopping:
+		a.PersistSnapshot(durationpb.New(0))
+	}
+	doer(ctx)
+}
+
+// sharedJournal is the provider of all members.
+type sharedJournal struct{ persistence.ProviderState }
+
+func (j sharedJournal) GetState() persistence.ProviderState { return j }
+
+func TestAWarmStandbyReplaysItsJournalsAtItsPromotion(t *testing.T) {
+	for name, above := range map[string]func(*actor.Props) *actor.Props{
+		"at the top": func(p *actor.Props) *actor.Props { return p },
+		"deep":       func(p *actor.Props) *actor.Props { return parents["deep"](app.TakesCalls(p)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			journal := sharedJournal{persistence.NewInMemoryProvider(1000)}
+			var made atomic.Pointer[tally]
+			props := actor.PropsFromProducer(func() actor.Actor {
+				made.Store(&tally{})
+				return made.Load()
+			}, actor.WithReceiverMiddleware(persistence.Using(journal)))
+			onPair(t, app.Actor{Name: "tree", Props: above(props), Warm: true}, func(t *testing.T, s *stage) {
+				s.tell(appctrl.Goal{Want: appctrl.Standby, Epoch: 1})
+				time.Sleep(time.Second)
+				synctest.Wait()
+				journal.PersistEvent(made.Load().Name(), 0, durationpb.New(0)) // as the active on another member does
+				s.tell(s.active(2))
+				s.do(2, func(ctx actor.Context) { s.see(fmt.Sprint(ctx.Actor().(*tally).events, " event")) })
+				s.saw(t, "1 event")
+				if _, _, has := journal.GetSnapshot(made.Load().Name()); has {
+					t.Error("the standby has stored a snapshot of its old state")
+				}
 			})
 		})
 	}

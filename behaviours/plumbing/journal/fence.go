@@ -21,14 +21,18 @@ import (
 	"github.com/gendac/gendac/behaviours/lease"
 )
 
+// WriteInFlight is the reason of a failed stop that waits while a Fence IsWriting.
+const WriteInFlight = "a write to a journal has not returned, and could replace those of a successor"
+
 // A Fence stands for one role of an application, or for one actor with its descendants. The zero value is open.
 type Fence struct {
 	Instance string       // empty for the Fence of an actor
 	Lease    *lease.Lease // nil unless the role is active
 	Term     lease.Term
 
-	isClosed atomic.Bool
-	writes   atomic.Int32 // the number of writes in flight
+	isClosed   atomic.Bool
+	hasWriters atomic.Bool
+	writes     atomic.Int32 // the number of writes in flight
 
 	// substitute is the name of an actor that stands in for the name own. Both are set before it starts, or are empty.
 	substitute, own string
@@ -36,6 +40,9 @@ type Fence struct {
 
 // Close refuses all writes that have not begun.
 func (f *Fence) Close() { f.isClosed.Store(true) }
+
+// HasWriters reports whether an actor has begun to replay a journal below the Fence. After Close, no further one can.
+func (f *Fence) HasWriters() bool { return f.hasWriters.Load() }
 
 // IsWriting reports whether the Fence is closed, and a write from before that has not returned.
 func (f *Fence) IsWriting() bool { return f.isClosed.Load() && f.writes.Load() > 0 }

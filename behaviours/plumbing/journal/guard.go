@@ -51,10 +51,10 @@ func (g guard) passOn(next actor.SpawnFunc) actor.SpawnFunc {
 	}
 }
 
-// GuardEach is an option that puts the actors of the Props, but not their descendants, below the Fence that fence returns at each write. It
+// GuardEach is an option that puts the actors of the Props, but not their descendants, below the Fence that fence returns when one starts. It
 // comes after the user's receiver middleware.
 func GuardEach(fence func() *Fence) actor.PropsOption {
-	first := atStart(func(c actor.ReceiverContext) actor.ReceiverContext { return attach(c, fence) })
+	first := atStart(func(c actor.ReceiverContext) actor.ReceiverContext { return attach(c, fence()) })
 	return func(props *actor.Props) { hostapi.PrecedeMiddleware(props, first) }
 }
 
@@ -73,14 +73,14 @@ func atStart(replace func(actor.ReceiverContext) actor.ReceiverContext) actor.Re
 func (g guard) attach(c actor.ReceiverContext) actor.ReceiverContext {
 	own := Of(g.at(c.Self()).root)
 	if g.role != nil {
-		c = attach(c, func() *Fence { return g.role })
+		c = attach(c, g.role)
 	}
-	return attach(c, func() *Fence { return own })
+	return attach(c, own)
 }
 
-// attach puts one actor below the Fence that fence returns at each write. A receiver middleware before persistence.Using calls it at
-// Started, and passes on the context that it returns.
-func attach(c actor.ReceiverContext, fence func() *Fence) actor.ReceiverContext {
+// attach puts one actor below a Fence. A receiver middleware before persistence.Using calls it at Started, and passes on the context that
+// it returns.
+func attach(c actor.ReceiverContext, fence *Fence) actor.ReceiverContext {
 	mixin, isPersistent := hostapi.MixinOf(c.Actor())
 	full, isFull := c.(actor.Context)
 	if !isPersistent || !isFull {
@@ -97,7 +97,7 @@ func attach(c actor.ReceiverContext, fence func() *Fence) actor.ReceiverContext 
 type startContext struct {
 	actor.Context
 	mixin hostapi.Mixin
-	fence func() *Fence // nil once the writer has it
+	fence *Fence // nil once the writer has it
 }
 
 // Self implements actor.Context.
@@ -112,6 +112,7 @@ func (c *startContext) Self() *actor.PID {
 		*c.mixin.Provider = w
 	}
 	w.fences = append(w.fences, c.fence)
+	c.fence.hasWriters.Store(true)
 	c.fence = nil
 	return self
 }

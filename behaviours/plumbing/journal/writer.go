@@ -18,7 +18,7 @@ import (
 type writer struct {
 	persistence.ProviderState
 	name    *string // the journal's name in the actor's Mixin
-	fences  []func() *Fence
+	fences  fences  // the fences that the actor was below at its replay
 	flights *flights
 }
 
@@ -36,26 +36,18 @@ func writerOf(a actor.Actor) *writer {
 	return w
 }
 
-func (w *writer) presentFences() fences {
-	all := make(fences, len(w.fences))
-	for i, fence := range w.fences {
-		all[i] = fence()
-	}
-	return all
-}
-
 // lookEvery is how often a replay that waits looks at the writes in flight.
 const lookEvery = 10 * time.Millisecond
 
 // Restart implements persistence.ProviderState. The Mixin calls it when it has taken the actor's name, before the replay. The wait is part
 // of the actor's start, and ends when that is abandoned. An actor that a plain parent restarts after a refused write gets no replay either.
 func (w *writer) Restart() {
-	name := w.presentFences().journalOf(*w.name)
+	name := w.fences.journalOf(*w.name)
 	*w.name = name
-	w.presentFences().mustBeOpen(name)
+	w.fences.mustBeOpen(name)
 	for w.flights.has(name) {
 		time.Sleep(lookEvery)
-		w.presentFences().mustBeOpen(name)
+		w.fences.mustBeOpen(name)
 	}
 	w.ProviderState.Restart()
 }
@@ -71,7 +63,7 @@ func (w *writer) PersistSnapshot(name string, index int, snapshot proto.Message)
 }
 
 func (w *writer) write(name string, store func()) {
-	f := &flight{journal: name, fences: w.presentFences(), since: time.Now()}
+	f := &flight{journal: name, fences: w.fences, since: time.Now()}
 	w.flights.add(f)
 	defer w.flights.remove(f)
 	f.fences.mustBeOpen(name)

@@ -27,7 +27,7 @@ var (
 	// ErrTooNew says that a record has a higher version than the program knows.
 	ErrTooNew = errors.New("entity: the stored state is too new for this program")
 	// ErrLossy says that a value would not come back as it is.
-	ErrLossy = errors.New("entity: the value would not come back equal")
+	ErrLossy = errors.New("the value would not come back equal")
 )
 
 // A Kept is a variable together with its record. It is for one goroutine at a time.

@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/cluster/internal/control/planner"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
@@ -532,6 +533,8 @@ func parseReport(t *testing.T, words []string) record.Report {
 			r.StopFailed = true
 		case "err":
 			r.Err = value
+		case "writing":
+			r.Err = "hung; " + journal.WriteInFlight
 		case "crashed":
 			r.Err = "crashed: " + value
 		case "lag":

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/gendac/gendac/behaviours/plumbing/journal"
 	"github.com/gendac/gendac/cluster/internal/control/planner/internal/vacancy"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
@@ -83,7 +85,11 @@ func (t *turn) alarmDoubts() (w wait) {
 		until := t.wall(d.Until)
 		w.check = firstAfter(t.now, w.check, until)
 		alarm, why := t.sayDoubt(d, t.name, until)
-		t.raise(alarm, fmt.Sprintf("%s. Once it has released its resources there: gendac confirm-stopped %v %s", why, t.name, d.Member.Name))
+		remedy := fmt.Sprintf("Once it has released its resources there: gendac confirm-stopped %v %s", t.name, d.Member.Name)
+		if strings.Contains(d.Err, journal.WriteInFlight) {
+			remedy = "The unit goes on when that write returns, or when " + d.Member.Name + " is restarted. Do not confirm the stop: the write could replace a successor's"
+		}
+		t.raise(alarm, why+". "+remedy)
 		if last != nil && last.Member == d.Member {
 			w = w.then(moveAwaits(why))
 		}
