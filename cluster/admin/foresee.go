@@ -116,7 +116,7 @@ func outlookIn(o *adminv1.Outlook) (in Outlook, err error) {
 		return in, err
 	}
 	for _, m := range o.GetMoved() {
-		moved := model.Moved{From: processIn(m.GetFrom()), To: processIn(m.GetTo()), Cause: m.GetCause(), Lasted: m.GetLasted().AsDuration()}
+		moved := model.Moved{From: processIn(m.GetFrom()), To: processIn(m.GetTo()), Cause: m.GetCause(), Lasted: m.GetLasted().AsDuration(), Later: m.GetLater().AsDuration()}
 		if err := moved.Unit.UnmarshalText([]byte(m.GetUnit())); err != nil {
 			return in, err
 		}

@@ -334,6 +334,18 @@ func TestAnOutageBeginsWhenItsUnitHasLastServed(t *testing.T) {
 	}
 }
 
+func TestTheMovesOfALeaderThatStopsAreInTheHistory(t *testing.T) {
+	pairs := "{name: a, members: [m1, m2], pair: {active: [till]}}, {name: b, members: [m2, m3], pair: {active: [till]}}, {name: c, members: [m3, m1], pair: {active: [till]}}"
+	site := strings.Replace(quickPair, "{name: till, members: [m1, m2], pair: {active: [till]}}", pairs, 1)
+	passes(t, site, "0s leave leader: for 5s", atRest(func(c *Cluster) error {
+		actorstest.Sleep(2 * time.Second)
+		if got := lastEvents(c, 3); len(got) != 1 || !strings.HasPrefix(got[0], "1 units 0s") {
+			return fmt.Errorf("the history has %q", got)
+		}
+		return nil
+	}))
+}
+
 func TestEachQuickSwitchoverHasItsOwnEvent(t *testing.T) {
 	passes(t, quickPair, "0s switchover till\n300ms switchover till\n600ms switchover till", atRest(func(c *Cluster) error {
 		actorstest.Sleep(2 * time.Second)

@@ -24,4 +24,6 @@ type Moved struct {
 	Kind   app.Kind      `json:"kind"`
 	Cause  string        `json:"cause"`
 	Lasted time.Duration `json:"lasted"` // from when the unit is last known to have served, until the leader heard that it ran
+	// Later is how long from now the outage begins, in a forecast.
+	Later time.Duration `json:"later,omitempty"`
 }

@@ -143,7 +143,7 @@ func printOutlook(out io.Writer, o admin.Outlook, steps bool) error {
 		t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(t, "UNIT\tFROM\tTO\tKIND\tOUTAGE\tCAUSE")
 		for _, m := range o.Moved[:min(mostMoves, len(o.Moved))] {
-			fmt.Fprintf(t, "%v\t%s\t%s\t%s\t%s\t%s\n", m.Unit, m.From.Name, m.To.Name, kindOfMove(m.Kind.String()), short(m.Lasted), m.Cause)
+			fmt.Fprintf(t, "%v\t%s\t%s\t%s\t%s\t%s\n", m.Unit, m.From.Name, m.To.Name, kindOfMove(m.Kind.String()), short(m.Lasted), wishes.CauseOf(m))
 		}
 		if err := t.Flush(); err != nil {
 			return err

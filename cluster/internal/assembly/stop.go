@@ -51,6 +51,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 	var problems []error
 	if n.stopping.CompareAndSwap(false, true) {
 		n.losses.begin()
+		leading := beginLeaderStop(n)
 		version := n.Specification().Number
 		n.roster.dismissed.Store(errors.Is(reason, ErrRemoved))
 		patience := n.stopPatienceWith(func(spec.Application) time.Duration { return 0 })
@@ -73,6 +74,7 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 		if unstopped != nil {
 			problems = append(problems, unstopped)
 		} else {
+			leading.awaitHistory(ctx, n)
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}

@@ -75,7 +75,8 @@ func (l *leader) endEpisodes(isOver func(*episode) bool) {
 // recount adds the events to a batch to which no unit has come for a while. History is kept as far as it can be stored: an event
 // that the dictionary refuses is lost.
 func (l *leader) recount(b *batch, now time.Time) {
-	l.endEpisodes(func(e *episode) bool { return now.Sub(e.latest) >= gather })
+	isLast := len(l.episodes) > 0 && l.leaving[l.self] && !l.plan.HasYetToLeave(l.self) // the next leader would not know of these moves
+	l.endEpisodes(func(e *episode) bool { return isLast || now.Sub(e.latest) >= gather })
 	for ; len(l.ended) > 0 && len(b.records) < store.MaxRecords; l.ended = l.ended[1:] {
 		e := l.ended[0]
 		l.latest++

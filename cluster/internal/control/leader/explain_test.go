@@ -2,6 +2,7 @@ package leader
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,6 +75,20 @@ func TestOnlyTheLeaderKnowsUntilWhen(t *testing.T) {
 			return
 		}
 		t.Error("nobody has noticed")
+	})
+}
+
+func TestAForecastSaysWhenAMoveBegins(t *testing.T) {
+	inCluster(t, strings.Replace(pairGroup, "members: [a1, b1], pair: {active: [switch]}", "on: [a1, b1], run: [switch]", 1), func(c *cluster) {
+		m := c.members["c1"]
+		feed := m.records.Feed(store.Everything, func() {})
+		defer feed.Close()
+		now := time.Now()
+		bar := model.Wish{What: model.Bar, Unit: model.Unit{Group: "pair"}, Member: "a1", Until: now.Add(time.Minute)}
+		seen := Foresee(m.records.Specification(), m.group.View(), feed.Take(), nil, now, Supposition{Wishes: []model.Wish{bar}, Within: time.Hour})
+		if len(seen.Moved) != 2 || seen.Moved[0].Later != 0 || seen.Moved[1].Later < time.Minute {
+			t.Errorf("%+v, want a move at once, and one back when the bar has ended", seen.Moved)
+		}
 	})
 }
 

@@ -30,7 +30,7 @@ const maxRounds = 1000
 // Foresee plans on from what the planner knows, for a time that does not pass. Afterwards the planner is of use only for a later outlook. It costs what
 // Plan costs for everything once, and then for each unit that moves.
 func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
-	end := now.Add(ahead)
+	start, end := now, now.Add(ahead)
 	for _, u := range p.units {
 		if a := u.order.Active; a != nil && !u.stored(&p.census).running(a) || u.removed && !u.erased() || p.runsFormer(u) {
 			o.Pending = append(o.Pending, u.name)
@@ -41,7 +41,11 @@ func (p *Planner) Foresee(now time.Time, ahead time.Duration) (o Outlook) {
 	p.pretendFormer()
 	for round := range maxRounds {
 		plan := p.Plan(now)
-		o.Steps, o.Moved, o.Wishes = append(o.Steps, plan.Steps...), append(o.Moved, plan.Moved...), append(o.Wishes, plan.Wishes...)
+		o.Steps, o.Wishes = append(o.Steps, plan.Steps...), append(o.Wishes, plan.Wishes...)
+		for _, m := range plan.Moved {
+			m.Later = max(0, now.Sub(start)-m.Lasted)
+			o.Moved = append(o.Moved, m)
+		}
 		if plan.EpochsErased > p.epochsErased {
 			p.epochsErased = plan.EpochsErased
 			p.touchRemoved()

@@ -220,6 +220,17 @@ func changed(a, b MemberFacts) bool {
 	return a.State != b.State || !a.Since.Equal(b.Since) || !a.Expected.Equal(b.Expected) || silent && !a.SafeAt.Equal(b.SafeAt) || a.Ended != b.Ended || a.Program != b.Program || !slices.Equal(a.Fenced, b.Fenced)
 }
 
+// HasYetToLeave reports whether a unit is active on a member, or has left it and does not run again yet. It looks at every unit.
+func (p *Planner) HasYetToLeave(member model.Member) bool {
+	for _, u := range p.units {
+		isThere := u.order.Active != nil && u.order.Active.Member == member
+		if isThere || u.down != nil && u.down.From == member {
+			return true
+		}
+	}
+	return false
+}
+
 // Leaving says whether a member incarnation is about to leave in order.
 func (p *Planner) Leaving(member model.Member, leaving bool) {
 	if p.roster.Leavers[member] == leaving {

@@ -50,6 +50,7 @@ func outlookOut(o admin.Outlook) *adminv1.Outlook {
 	for _, m := range moved {
 		out.Moved = append(out.Moved, &adminv1.Moved{
 			Unit: m.Unit.String(), From: processOut(m.From), To: processOut(m.To), Kind: m.Kind.String(), Cause: m.Cause, Lasted: durationpb.New(m.Lasted),
+			Later: durationpb.New(m.Later),
 		})
 	}
 	return out

@@ -71,7 +71,7 @@ func TestTheSpecificationIsReadAndChanged(t *testing.T) {
 	alarms := []model.Alarm{{Unit: pair, Name: "redundancy-lost", Why: "no standby"}, {Name: "mass-failure", Why: "half of all"}}
 	l := &ledger{
 		version: spec.Version{Number: 7, Digest: s.Digest(), By: "ann", Why: "more", At: time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC), Caller: model.Caller{Who: "root"}}, spec: s,
-		seen:    admin.Outlook{Steps: steps, Alarms: alarms, Rest: true, Moved: []model.Moved{{Unit: pair, From: a1, To: b1, Kind: app.Failover, Cause: "a1 is silent", Lasted: time.Second}}},
+		seen:    admin.Outlook{Steps: steps, Alarms: alarms, Rest: true, Moved: []model.Moved{{Unit: pair, From: a1, To: b1, Kind: app.Failover, Cause: "a1 is silent", Lasted: time.Second, Later: time.Minute}}},
 		missing: []string{"pair/2 has yet to start", "b1 runs by version 6"},
 	}
 	l.applied = admin.Applied{Version: l.version, Steps: steps, Alarms: alarms, Changes: []spec.Change{{Kind: "group", Name: "pair", Field: "copies", From: "2", To: "3"}}}

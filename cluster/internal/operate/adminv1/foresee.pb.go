@@ -417,7 +417,9 @@ type Moved struct {
 	Kind  string `protobuf:"bytes,4,opt,name=kind,proto3" json:"kind,omitempty"`
 	Cause string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
 	// Its outage. In an outlook that does not include the time of its own stop and start.
-	Lasted        *durationpb.Duration `protobuf:"bytes,6,opt,name=lasted,proto3" json:"lasted,omitempty"`
+	Lasted *durationpb.Duration `protobuf:"bytes,6,opt,name=lasted,proto3" json:"lasted,omitempty"`
+	// How long from now the outage begins.
+	Later         *durationpb.Duration `protobuf:"bytes,7,opt,name=later,proto3" json:"later,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -494,6 +496,13 @@ func (x *Moved) GetLasted() *durationpb.Duration {
 	return nil
 }
 
+func (x *Moved) GetLater() *durationpb.Duration {
+	if x != nil {
+		return x.Later
+	}
+	return nil
+}
+
 var File_gendac_admin_v1_foresee_proto protoreflect.FileDescriptor
 
 const file_gendac_admin_v1_foresee_proto_rawDesc = "" +
@@ -529,14 +538,15 @@ const file_gendac_admin_v1_foresee_proto_rawDesc = "" +
 	"\arefused\x18\n" +
 	" \x03(\tR\arefused\x12\x18\n" +
 	"\awaiting\x18\v \x03(\tR\awaiting\x12\x14\n" +
-	"\x05basis\x18\f \x01(\tR\x05basis\"\xd0\x01\n" +
+	"\x05basis\x18\f \x01(\tR\x05basis\"\x81\x02\n" +
 	"\x05Moved\x12\x12\n" +
 	"\x04unit\x18\x01 \x01(\tR\x04unit\x12,\n" +
 	"\x04from\x18\x02 \x01(\v2\x18.gendac.admin.v1.ProcessR\x04from\x12(\n" +
 	"\x02to\x18\x03 \x01(\v2\x18.gendac.admin.v1.ProcessR\x02to\x12\x12\n" +
 	"\x04kind\x18\x04 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05cause\x18\x05 \x01(\tR\x05cause\x121\n" +
-	"\x06lasted\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x06lasted2\xab\x01\n" +
+	"\x06lasted\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x06lasted\x12/\n" +
+	"\x05later\x18\a \x01(\v2\x19.google.protobuf.DurationR\x05later2\xab\x01\n" +
 	"\bPlanning\x12I\n" +
 	"\aForesee\x12\x1f.gendac.admin.v1.ForeseeRequest\x1a\x18.gendac.admin.v1.Outlook\"\x03\x90\x02\x01\x12T\n" +
 	"\bOkToStop\x12 .gendac.admin.v1.OkToStopRequest\x1a!.gendac.admin.v1.OkToStopResponse\"\x03\x90\x02\x01B;Z9github.com/gendac/gendac/cluster/internal/operate/adminv1b\x06proto3"
@@ -578,15 +588,16 @@ var file_gendac_admin_v1_foresee_proto_depIdxs = []int32{
 	10, // 6: gendac.admin.v1.Moved.from:type_name -> gendac.admin.v1.Process
 	10, // 7: gendac.admin.v1.Moved.to:type_name -> gendac.admin.v1.Process
 	11, // 8: gendac.admin.v1.Moved.lasted:type_name -> google.protobuf.Duration
-	3,  // 9: gendac.admin.v1.Planning.Foresee:input_type -> gendac.admin.v1.ForeseeRequest
-	0,  // 10: gendac.admin.v1.Planning.OkToStop:input_type -> gendac.admin.v1.OkToStopRequest
-	4,  // 11: gendac.admin.v1.Planning.Foresee:output_type -> gendac.admin.v1.Outlook
-	1,  // 12: gendac.admin.v1.Planning.OkToStop:output_type -> gendac.admin.v1.OkToStopResponse
-	11, // [11:13] is the sub-list for method output_type
-	9,  // [9:11] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	11, // 9: gendac.admin.v1.Moved.later:type_name -> google.protobuf.Duration
+	3,  // 10: gendac.admin.v1.Planning.Foresee:input_type -> gendac.admin.v1.ForeseeRequest
+	0,  // 11: gendac.admin.v1.Planning.OkToStop:input_type -> gendac.admin.v1.OkToStopRequest
+	4,  // 12: gendac.admin.v1.Planning.Foresee:output_type -> gendac.admin.v1.Outlook
+	1,  // 13: gendac.admin.v1.Planning.OkToStop:output_type -> gendac.admin.v1.OkToStopResponse
+	12, // [12:14] is the sub-list for method output_type
+	10, // [10:12] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_gendac_admin_v1_foresee_proto_init() }

@@ -42,6 +42,10 @@ func (t *teller) order(o store.Order) {
 		tell(a.Member.Name, what, a.Why)
 	case !is.LostAt.IsZero() && was.LostAt.IsZero():
 		tell(a.Member.Name, "has lost "+a.Member.Name+", which was active", is.Cause)
+	case is.LostAt.IsZero() && !was.LostAt.IsZero():
+		tell(a.Member.Name, "is still active on "+a.Member.Name+", which is in contact again", "")
+	case is.Quiesce && !was.Quiesce && is.Target == a.Member:
+		tell(a.Member.Name, "is to start again on "+a.Member.Name, is.Cause)
 	case is.Quiesce && !was.Quiesce:
 		tell(a.Member.Name, "is to leave "+a.Member.Name+" for "+is.Target.Name, is.Cause)
 	}

@@ -17,7 +17,7 @@ import (
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"span": span, "count": plural.Of[int], "tone": tone, "join": strings.Join, "has": slices.Contains[[]string], "words": strings.Fields, "sparkline": sparkline,
-		"spelled": wishes.Spelled, "terms": termsOf, "meaning": meaningOf, "key": keyText, "stateText": stateText,
+		"spelled": wishes.Spelled, "cause": wishes.CauseOf, "terms": termsOf, "meaning": meaningOf, "key": keyText, "stateText": stateText,
 		"ms":  func(n int64) string { return span(time.Duration(n) * time.Millisecond) },
 		"gib": func(n uint64) string { return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30)) },
 	}
@@ -42,7 +42,7 @@ func tone(state string) string {
 	switch state {
 	case "up", "running", "active", "done", "ok":
 		return "good"
-	case "dead", "lost", "parked", "failed", "critical", "refused", "timed-out":
+	case "dead", "down", "lost", "parked", "failed", "critical", "refused", "timed-out":
 		return "bad"
 	case "suspect", "failing", "unknown", "warning", "starting", "stopping", "quiescing", "open", "blocked", "drained", "halted", "in force":
 		return "warn"

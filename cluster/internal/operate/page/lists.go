@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -100,12 +101,22 @@ func loadLogs(ctx context.Context, v *visit) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		if member = u.Active; member == "" {
+		if member = cmp.Or(u.Active, failedOn(u)); member == "" {
 			return nil, fmt.Errorf("%w: choose the member whose lines you want to read", admin.ErrNoActive)
 		}
 	}
 	lines, err := v.at(member).Lines(ctx, unit, latest)
 	return list[tail.Line](slices.DeleteFunc(lines, func(l tail.Line) bool { return !v.finds(l.Text) })), err
+}
+
+// failedOn returns a member on which an instance of the unit has failed, or "".
+func failedOn(u admin.Unit) string {
+	for _, i := range u.Instances {
+		if i.Err != "" {
+			return i.Member
+		}
+	}
+	return ""
 }
 
 type entry struct {

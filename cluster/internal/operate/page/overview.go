@@ -9,6 +9,7 @@ import (
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
+	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/internal/plural"
 	"github.com/gendac/gendac/cluster/model"
 )
@@ -88,6 +89,7 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 	}
 	what := admin.Selection{Group: v.Q("group"), Member: v.Q("member"), Phase: v.Q("phase"), Role: v.Q("role"), Prefix: v.Q("prefix")}
 	o := &overview{Overview: all, Quorum: quorumOf(all.Status), Filtered: !what.All(), Small: all.Units <= fewUnits && len(all.Members) <= fewMembers}
+	v.Alarms = all.Alarms
 	found, err := v.findings(ctx, all)
 	if err != nil {
 		return nil, err
@@ -126,7 +128,7 @@ func loadOverview(ctx context.Context, v *visit) (any, error) {
 		return o, err
 	}
 	for _, u := range o.Rows {
-		if v.UnitState(u.Group) != u.Phase {
+		if wishes.UnitState(u.Group, v.Wishes) != u.Phase {
 			o.Halted++
 		}
 	}

@@ -17,11 +17,13 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/operate/adminserver"
 	"github.com/gendac/gendac/cluster/internal/operate/wishes"
 	"github.com/gendac/gendac/cluster/model"
@@ -79,6 +81,7 @@ type visit struct {
 	Data   any             // what the view has loaded
 	Err    error           // why it has not
 	Wishes []model.Wish    // all that are kept, if the view shows any
+	Alarms []admin.Alarm   // if the view shows any
 }
 
 // Q returns a parameter of the request.
@@ -93,8 +96,15 @@ func (v *visit) Operates() bool { return v.Access >= admin.Operator }
 // MemberState is the state of a member, or else the wish that keeps it empty.
 func (v *visit) MemberState(m admin.Member) string { return wishes.MemberState(m, v.Wishes) }
 
-// UnitState is the phase of a unit, or "halted".
-func (v *visit) UnitState(g admin.Group) string { return wishes.UnitState(g, v.Wishes) }
+// UnitState is the phase of a unit. An idle one is "halted", or "down" if it has a critical alarm.
+func (v *visit) UnitState(g admin.Group) string {
+	state := wishes.UnitState(g, v.Wishes)
+	isCritical := func(a admin.Alarm) bool { return a.Unit == g.Name && a.Severity == admin.Critical }
+	if state == record.Idle.String() && slices.ContainsFunc(v.Alarms, isCritical) {
+		return "down"
+	}
+	return state
+}
 
 // Problem says why the view is not loaded, without the name of a Go package.
 func (v *visit) Problem() string {

@@ -93,7 +93,7 @@ func (b browser) asks(view, form string, status int, want string, header ...stri
 // filled returns a form together with the hidden fields that the page has answered it with.
 func filled(form, page string) string {
 	fields := rig.Must(url.ParseQuery(form))
-	for _, hidden := range regexp.MustCompile(`type="hidden" name="(expect|shown)" value="([^"]*)"`).FindAllStringSubmatch(page, -1) {
+	for _, hidden := range regexp.MustCompile(`type="hidden" name="(expect|shown|effect)" value="([^"]*)"`).FindAllStringSubmatch(page, -1) {
 		fields.Set(hidden[1], hidden[2])
 	}
 	return fields.Encode()
@@ -216,6 +216,7 @@ func TestASpecificationIsShownAndThenApplied(t *testing.T) {
 	late := form("  - {name: late, run: [till]}")
 	late = filled(late, b.asks("plan", late, 200, "gendac apply -f FILE --expect 1"))
 	b.asks("plan", "", 200, "Which losses the cluster survives")
+	b.asks("plan", strings.Replace(back, "effect=", "effect=0", 1)+"&apply=", 409, "no longer holds")
 	b.asks("unit?name=back", "", 404, "unknown group")
 	b.asks("plan", back+"&apply=", 200, "")
 	b.awaits("overview", "2 of 2 units running")

@@ -82,6 +82,30 @@ func TestAForecastBeginsWithWhatWouldNotRun(t *testing.T) {
 	}
 }
 
+func TestAForecastSaysWhenUnitsHaveMoved(t *testing.T) {
+	a1, b1, web, db := model.Member{Name: "a1"}, model.Member{Name: "b1"}, model.Unit{Group: "web"}, model.Unit{Group: "db"}
+	there, back := model.Moved{Unit: web, From: a1, To: b1}, model.Moved{Unit: web, From: b1, To: a1, Later: 40 * time.Second, Lasted: 2 * time.Second}
+	for want, moved := range map[string][]model.Moved{
+		"web moves from a1 to b1 at once.":                                    {there},
+		"web moves from b1 to a1 after " + span(42*time.Second) + ".":         {back},
+		"web moves 2 times, and is on a1 after " + span(42*time.Second) + ".": {there, back},
+		"2 units move at once.":                                               {there, {Unit: db, From: a1, To: b1}},
+	} {
+		if got := moves(admin.Outlook{Moved: moved}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnIdleUnitWithACriticalAlarmIsDown(t *testing.T) {
+	v := &visit{Alarms: []admin.Alarm{{Unit: "mail", Severity: admin.Critical}, {Unit: "night", Severity: admin.Notice}}}
+	for name, want := range map[string]string{"mail": "down", "night": "idle"} {
+		if got := v.UnitState(admin.Group{Name: name, Phase: "idle"}); got != want {
+			t.Errorf("%s is %s, want %s", name, got, want)
+		}
+	}
+}
+
 func TestAnOutageIsNotCalledTheLastIfALaterEventNamesTooFewUnits(t *testing.T) {
 	db := model.Unit{Group: "db"}
 	own, many := model.Event{Units: []model.Unit{db}, Count: 1}, model.Event{Count: 100}

@@ -3,8 +3,10 @@ package page
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"hash/fnv"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +25,18 @@ type forecast struct {
 	admin.Outlook
 	Tone, Summary string
 	MoreAlarms    int
+}
+
+// Effect is a hash of what moves, stops or is refused at once. A form sends it back.
+func (f *forecast) Effect() string {
+	effect := fnv.New32a()
+	for _, m := range f.Moved {
+		if m.Later == 0 {
+			fmt.Fprintln(effect, m.Unit, m.From.Name, m.To.Name)
+		}
+	}
+	fmt.Fprintln(effect, f.Stopped, len(f.Refused))
+	return hex.EncodeToString(effect.Sum(nil))
 }
 
 // foresee asks the planner, unless there is no leader.
@@ -112,9 +126,9 @@ func moves(o admin.Outlook) string {
 	if len(o.Moved) == 0 {
 		return "No unit moves or stops."
 	}
-	longest := time.Duration(0)
+	longest, units := time.Duration(0), map[model.Unit]bool{}
 	for _, m := range o.Moved {
-		longest = max(longest, m.Lasted)
+		longest, units[m.Unit] = max(longest, m.Later+m.Lasted), true
 	}
 	when := "at once"
 	if longest > 0 {
@@ -123,8 +137,12 @@ func moves(o admin.Outlook) string {
 	switch first := o.Moved[0]; {
 	case o.MoreMoved > 0: // the API has not told how long the others wait
 		return fmt.Sprintf("%d units move.", len(o.Moved)+o.MoreMoved)
+	case len(units) > 1 && longest == 0:
+		return fmt.Sprintf("%d units move at once.", len(units))
+	case len(units) > 1:
+		return fmt.Sprintf("%d units move, the last one %s.", len(units), when)
 	case len(o.Moved) > 1:
-		return fmt.Sprintf("%d units move, the last one %s.", len(o.Moved), when)
+		return fmt.Sprintf("%v moves %d times, and is on %s %s.", first.Unit, len(o.Moved), o.Moved[len(o.Moved)-1].To.Name, when)
 	default:
 		if first.From.Name == first.To.Name {
 			return fmt.Sprintf("%v starts again on %s %s.", first.Unit, first.To.Name, when)
@@ -165,12 +183,15 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 		return p, err
 	}
 	what := admin.Supposition{Lost: v.Query["down"], Killed: v.Query["kill"]}
+	for _, member := range v.Query["block"] {
+		what.Wishes = append(what.Wishes, model.Wish{What: model.Block, Member: member, By: v.Client.By})
+	}
 	if what.Spec, err = p.read(ctx, v); err != nil {
 		return p, err
 	}
 	var failure error
 	if v.Posted && v.Query.Has("apply") {
-		if failure = p.apply(ctx, v, what.Spec); failure == nil {
+		if failure = p.apply(ctx, v, o.Status, what); failure == nil {
 			return redirect("history"), nil
 		}
 		if what.Spec, err = p.read(ctx, v); err != nil { // the version may be another by now
@@ -189,9 +210,6 @@ func loadPlan(ctx context.Context, v *visit) (any, error) {
 			return p, err
 		}
 		p.GivesUp = admin.GivenUp(p.Survival, then)
-	}
-	for _, member := range v.Query["block"] {
-		what.Wishes = append(what.Wishes, model.Wish{What: model.Block, Member: member, By: v.Client.By})
 	}
 	for _, event := range []string{"down", "kill", "block"} {
 		for _, member := range v.Query[event] {
@@ -253,8 +271,9 @@ func (p *plan) edited(ctx context.Context, v *visit, current *spec.Spec) (next *
 	return next, nil
 }
 
-// apply stores the text if the form has shown just that text, compared with the current version.
-func (p *plan) apply(ctx context.Context, v *visit, next *spec.Spec) error {
+// apply stores the text if the form has shown just that text, compared with the current version, and its forecast still holds.
+func (p *plan) apply(ctx context.Context, v *visit, s admin.Status, what admin.Supposition) error {
+	next := what.Spec
 	c, err := v.reasoned()
 	switch {
 	case err != nil:
@@ -265,6 +284,13 @@ func (p *plan) apply(ctx context.Context, v *visit, next *spec.Spec) error {
 		return fmt.Errorf("%w: you have edited the text after its preview. Check the new preview, and apply again", admin.ErrChanged)
 	case v.Q("expect") != strconv.FormatUint(p.Current.Number, 10):
 		return fmt.Errorf("%w: version %d came after your preview, so nothing was applied", admin.ErrOtherVersion, p.Current.Number)
+	}
+	now, err := v.foresee(ctx, s, what)
+	if err != nil {
+		return err
+	}
+	if now.Effect() != v.Q("effect") {
+		return fmt.Errorf("%w: the forecast of your preview no longer holds. Check the new one, and apply again", admin.ErrChanged)
 	}
 	_, err = c.Specifications().Apply(ctx, next, admin.ApplyOptions{Expect: p.Current.Number, StopRemoved: v.Query.Has("stop-removed")})
 	return err

@@ -36,6 +36,7 @@ var terms = []term{
 	{"dead", "The member's process is gone.", ""},
 	{"left", "The member has stopped in order.", ""},
 	{"lost", "This member was active, and is gone.", ""},
+	{"down", "The unit should run, and does not. Its alarm says why.", ""},
 	{"idle", "Nothing runs.", ""},
 	{"quiescing", "The active is finishing its work, in order to hand over.", "unit"},
 	{"quiesced", "The former active has finished its work.", ""},

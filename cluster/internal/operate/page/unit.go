@@ -65,6 +65,7 @@ func loadUnit(ctx context.Context, v *visit) (any, error) {
 		return nil, err
 	}
 	u.Alarms = slices.DeleteFunc(o.Alarms, func(a admin.Alarm) bool { return a.Unit == "" && a.Severity == admin.Notice })
+	v.Alarms = u.Alarms
 	if u.Explanation, err = v.Client.Controls().Why(ctx, name); err != nil {
 		u.Explanation.Why = err.Error()
 	}

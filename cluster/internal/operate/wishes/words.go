@@ -3,6 +3,7 @@ package wishes
 import (
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/record"
@@ -30,6 +31,14 @@ func UnitState(g admin.Group, all []model.Wish) string {
 		return "halted"
 	}
 	return g.Phase
+}
+
+// CauseOf is the cause of a foreseen move for people. It says when the move begins, unless that is at once.
+func CauseOf(m model.Moved) string {
+	if later := m.Later.Round(time.Second); later > 0 {
+		return "in " + later.String() + ": " + m.Cause
+	}
+	return m.Cause
 }
 
 var startOf = regexp.MustCompile(`\b(takeover|failover)\(([^()]+)\)`)
