@@ -32,6 +32,8 @@ var needs = []need{
 		excepted: map[string]string{
 			"FirstOrder":       "its callers lead, or have called Observe",
 			"forgettable":      "only the leader runs it",
+			"beginLeaderStop":  "it reads only on the leader",
+			"awaitHistory":     "it reads only on the leader",
 			"cutAlarms":        "it reads the orders of units that this member calls",
 			"epochOf":          "it reads the order of an instance on this member",
 			"Members":          "it returns nothing of the units",
@@ -46,6 +48,7 @@ var needs = []need{
 		provides: regexp.MustCompile(`\.thin\.(observe|glance|rollCall|borrowRoster)\(`),
 		excepted: map[string]string{
 			"forgettable":   "only the leader runs it",
+			"awaitHistory":  "it reads only on the leader",
 			"judgeStart":    "a thin member does not look at the list",
 			"watchStranded": "a thin member does not run it",
 			"watchOlder":    "a thin member does not run it",
