@@ -26,7 +26,7 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 	defer cancel()
 	out, errs := &bytes.Buffer{}, &bytes.Buffer{}
 	untilTheMove := rig.EachLine(func(line string) {
-		if strings.Contains(line, "down for") {
+		if strings.Contains(line, ", outage ") {
 			cancel()
 		}
 	})
@@ -41,14 +41,14 @@ func TestAFailoverIsToldAsItHappens(t *testing.T) {
 		t.Error("the death of a1 is not told")
 	}
 	rest := text
-	for _, want := range []string{"  unit           pair: is to be active on b1: failover from a1", "  unit           pair: runs on b1", "  move           pair: failover from a1, down for "} {
+	for _, want := range []string{"  unit           pair: is to be active on b1: failover from a1", "  unit           pair: runs on b1", "  move           pair: failover from a1, outage "} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
 			t.Fatalf("%q is not told, or too early:\n%s", want, text)
 		}
 		rest = after
 	}
-	s.says(t, exitOK, "down for", "events") // w1 may hear of it later than b1
+	s.says(t, exitOK, ", outage ", "events") // w1 may hear of it later than b1
 	var position string
 	for _, name := range []string{"b1", "w1"} {
 		status, stdout, stderr := s.ask(t, name, "events", "--json", "--unit", "pair", "--since", position)
