@@ -60,6 +60,7 @@ func TestAMemberThatPartsLeavesNoCallUncertain(t *testing.T) {
 					t.Errorf("the next process at that address: %v", err)
 				}
 				w.sever("a:1", "b:1")
+				actorstest.Sleep(10 * time.Millisecond) // a call that meets the news of the lost link is uncertain
 				if err := call(); !isUnsent(err) {
 					t.Errorf("without a link: %v", err)
 				}
