@@ -97,8 +97,8 @@ func (all fences) mustBeOpen(journal string) {
 
 // journalOf replaces the substitutes in an actor's name, from the innermost outwards.
 func (all fences) journalOf(name string) string {
-	slices.SortFunc(all, func(a, b *Fence) int { return cmp.Compare(len(b.substitute), len(a.substitute)) })
-	for _, f := range slices.Compact(all) {
+	sorted := slices.SortedFunc(slices.Values(all), func(a, b *Fence) int { return cmp.Compare(len(b.substitute), len(a.substitute)) })
+	for _, f := range slices.Compact(sorted) {
 		if below, isBelow := strings.CutPrefix(name, f.substitute); isBelow {
 			name = f.own + below
 		}
