@@ -280,7 +280,7 @@ func bounded(ctx context.Context, began time.Time) (context.Context, context.Can
 }
 
 // Send sends a message to the active instance, and does not wait. It fails with ErrNobody if nobody is active. Otherwise the message is on its
-// way, and may be lost with the activation. To reach another member it must be of such a type as Call takes: any other is dropped by the
+// way, and may be lost with the activation. To reach another member it must be a protobuf message or a declared type: any other is dropped by the
 // sender's transport, which logs an error.
 func (t *Target) Send(msg any) error {
 	pid, ok := t.PID()

@@ -41,7 +41,7 @@ type Group struct {
 	renewals renewalFrames
 	waiters  sync.Pool // at whose channels nobody sends any more
 
-	questions    atomic.Int64 // that the actor has not taken: see ask
+	questions    atomic.Int64 // the questions that the actor has not taken: see ask
 	relayedCasts atomic.Int64 // the casts of thin members whose outcome is not known yet
 
 	gone   chan struct{} // closed when the actor has ended and answers nobody any more

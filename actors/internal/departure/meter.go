@@ -18,7 +18,7 @@ type Meter struct {
 
 	mu      sync.Mutex
 	isOpen  bool
-	sizes   []int64 // from head on, the oldest first
+	sizes   []int64 // the sizes that wait begin at head, the oldest first
 	head    int
 	charged int // counts all messages so far
 }

@@ -26,7 +26,7 @@ const MaxName = 200
 
 // A Type is a registered type.
 type Type struct {
-	Name   string // with Prefix
+	Name   string // the name begins with Prefix
 	Go     reflect.Type
 	Encode statecodec.Encoder
 	Decode statecodec.Decoder
@@ -49,7 +49,7 @@ var (
 	adding sync.Mutex
 	byType sync.Map // reflect.Type to *Type
 
-	// byName is replaced as a whole. There are several types of a derived name, and in a test.
+	// byName is replaced as a whole. Several types can share a derived name, and in a test two releases can share any name.
 	byName atomic.Pointer[map[string][]*Type]
 )
 

@@ -51,7 +51,7 @@ type Overflow struct {
 	Instance      string
 	Since, Latest time.Time
 	Refused       int
-	Bytes         int64 // what waited at the latest refusal
+	Bytes         int64 // the bytes that waited at the latest refusal
 }
 
 // SetLimit replaces the default limit, for tests.
