@@ -16,13 +16,17 @@ import (
 	"github.com/gendac/gendac/bench/rig"
 )
 
-const dayTwo = "../../../docs/operate/day-two.md"
-
-// TestTheDayTwoChapterPrintsWhatItSays runs the commands of the first section of docs/operate/day-two.md and of one other in a
-// shell, in an empty directory, and compares what they print with the page. So it does for each of the others. The ports of
-// the page are replaced by free ones.
+// TestTheDayTwoChapterPrintsWhatItSays plays the page, and the faults that the manual describes without a transcript.
 func TestTheDayTwoChapterPrintsWhatItSays(t *testing.T) {
-	sections := strings.Split(readPage(t, dayTwo), "\n## ")[1:]
+	followSections(t, readPage(t, "../../../docs/operate/day-two.md"))
+	followSections(t, readPage(t, "../../../docs/tests/testdata/day_two_faults.txt"))
+}
+
+// followSections runs the commands of the first section of a page and of one other in a shell, in an empty directory, and
+// compares what they print with the page. So it does for each of the others. The ports of the page are replaced by free ones.
+func followSections(t *testing.T, page string) {
+	t.Helper()
+	sections := strings.Split(page, "\n## ")[1:]
 	_, first, _ := strings.Cut(sections[0], "\n")
 	ran := 0
 	for _, section := range sections[1:] {

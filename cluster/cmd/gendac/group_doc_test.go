@@ -51,9 +51,9 @@ func TestTheDocumentedGroupsAreWhatIsPrinted(t *testing.T) {
 	}
 }
 
-// TestThreeMembersRunOnOneMachine: the specification of docs/operate/operating.md is right, and no two of its members want one address.
+// TestThreeMembersRunOnOneMachine: the specification of docs/operate/members.md is right, and no two of its members want one address.
 func TestThreeMembersRunOnOneMachine(t *testing.T) {
-	_, rest, _ := strings.Cut(readPage(t, operating), "```yaml\n")
+	_, rest, _ := strings.Cut(readPage(t, "../../../docs/operate/members.md"), "```yaml\n")
 	text, rest, _ := strings.Cut(rest, "```")
 	file := write(t, text)
 	if status, stdout, stderr := gendac(t, "check", "-f", file); status != exitOK || strings.Contains(stdout, "warning") {

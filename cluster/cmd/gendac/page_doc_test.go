@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,7 +15,7 @@ import (
 
 const operating = "../../../docs/operate/operating.md"
 
-// TestThePageQuotesTranscripts: what docs/operate/operating.md shows of a command is in a transcript of testdata. The groups that elect a leader have a test
+// TestThePageQuotesTranscripts: what operating.md and wishes.md show of a command is in a transcript of testdata. The groups that elect a leader have a test
 // of their own.
 func TestThePageQuotesTranscripts(t *testing.T) {
 	printed := map[string][]string{} // what each command line has printed
@@ -30,7 +31,7 @@ func TestThePageQuotesTranscripts(t *testing.T) {
 			return td.Expected
 		})
 	})
-	steps := consoleSteps(readPage(t, operating))
+	steps := consoleSteps(readPage(t, operating) + readPage(t, "../../../docs/operate/wishes.md"))
 	if len(steps) < 10 {
 		t.Errorf("only %d commands were found", len(steps))
 	}
@@ -49,9 +50,18 @@ func TestThePageQuotesTranscripts(t *testing.T) {
 	}
 }
 
-// TestEveryCommandIsOnItsPage: docs/applications/gdict.md has those of the dictionary, and the pages for operators all others.
+// TestEveryCommandIsOnItsPage: docs/applications/gdict.md has those of the dictionary, and the guides all others.
 func TestEveryCommandIsOnItsPage(t *testing.T) {
-	tasks := readPage(t, operating) + readPage(t, "../../../docs/operate/day-two.md") + readPage(t, "../../../docs/start/installing.md")
+	guides, err := filepath.Glob("../../../docs/*/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var tasks string
+	for _, page := range guides {
+		if folder := filepath.Base(filepath.Dir(page)); folder != "reference" && folder != "internals" {
+			tasks += readPage(t, page)
+		}
+	}
 	pages := map[bool]string{false: tasks, true: readPage(t, "../../../docs/applications/gdict.md")}
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
@@ -63,7 +73,7 @@ func TestEveryCommandIsOnItsPage(t *testing.T) {
 		}
 		path := cmd.CommandPath()
 		if !regexp.MustCompile(regexp.QuoteMeta(path) + `\b`).MatchString(pages[strings.HasPrefix(path, "gendac dict ")]) {
-			t.Errorf("%q is on no page: say in docs/operate/operating.md what task it is for", path)
+			t.Errorf("%q is on no page: say in a guide what task it is for", path)
 		}
 	}
 	walk(rootCommand())

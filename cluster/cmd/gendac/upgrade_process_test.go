@@ -34,7 +34,7 @@ var machines = map[string]string{
 ./shop -name "$MEMBER" -f ../shop.yaml -diary ../diary 2>> "../$MEMBER.log" & touch running`,
 }
 
-// TestTheDocumentedUpgradeLosesNothing runs the script of docs/operate/operating.md, as it stands there, on five members with a program of which there
+// TestTheDocumentedUpgradeLosesNothing runs the script of docs/operate/releases.md, as it stands there, on five members with a program of which there
 // are two versions. Meanwhile somebody writes to the dictionary, and every application notes down what it becomes.
 func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	sh := startShell(t)
@@ -46,7 +46,7 @@ func TestTheDocumentedUpgradeLosesNothing(t *testing.T) {
 	}
 	stored := keepStoring(t, members)
 
-	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, operating, "(?s)\n## Upgrading\n.*?```sh\n(.*?)```"), 0o600)
+	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, "../../../docs/operate/releases.md", "(?s)\n### Named members\n.*?```sh\n(.*?)```"), 0o600)
 	begin := time.Now()
 	if said := sh.run(t, "bash upgrade.sh"); strings.Contains(said, "exit status") {
 		t.Fatalf("the script has failed:\n%s\n%s", said, sh.run(t, "gendac status"))
@@ -89,7 +89,7 @@ func TestTheDocumentedScriptsRunOnServersAndWorkers(t *testing.T) {
 	const types = "member_types: {server: {open: true, votes: true}, worker: {open: true, thin: true}}"
 	rig.Write(t, sh.dir, "shop.yaml", strings.Replace(shopSpec, "members: {%s}", types, 1), 0o600)
 	runShops(t, sh)
-	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, operating, "(?s)\n## Upgrading\n.*?```sh\n(.*?)```"), 0o600)
+	rig.Write(t, sh.dir, "upgrade.sh", rig.Find(t, "../../../docs/operate/releases.md", "(?s)\n### Named members\n.*?```sh\n(.*?)```"), 0o600)
 	maintenance := rig.Find(t, "../../../docs/services/services.md", "(?s)\n## Maintenance\n.*?```sh\n(.*?)```")
 	rig.Write(t, sh.dir, "maintain.sh", strings.ReplaceAll(maintenance, "a1", "$MEMBER"), 0o600)
 	for _, script := range []string{"bash upgrade.sh", "ssh m2 bash -e ../maintain.sh", "ssh m4 bash -e ../maintain.sh"} {

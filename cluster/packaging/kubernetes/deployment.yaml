@@ -1,5 +1,5 @@
 # Three servers keep the state and vote. The workers come and go: scale their Deployment as you like, also to zero.
-# It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operate/operating.md:
+# It needs a Consul agent on each node, at port 8500. If Consul has ACLs, give it a token with the rights of docs/operate/members.md:
 #   kubectl create secret generic gendac-consul --from-literal=token=TOKEN
 # Name your registry in "image", then:
 #   kubectl create secret generic gendac-secret --from-literal=secret=$(head -c 24 /dev/urandom | base64)

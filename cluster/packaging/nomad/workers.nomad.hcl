@@ -1,5 +1,5 @@
 # Three servers keep the state and vote, on clients with the host volume "gendac". Scale the group "worker" as you like, also to zero.
-# It needs a Consul agent on each Nomad client. Give the members a secret, and if Consul has ACLs, a token with the rights of docs/operate/operating.md.
+# It needs a Consul agent on each Nomad client. Give the members a secret, and if Consul has ACLs, a token with the rights of docs/operate/members.md.
 # A later "put" must repeat the secret, because it replaces both:
 #   nomad var put nomad/jobs/gendac-workers secret=$(head -c 24 /dev/urandom | base64) consul_token=TOKEN
 # For a Go program with program.Main, leave "node" out of the args, and give each group of workers.yaml "types: [worker]".

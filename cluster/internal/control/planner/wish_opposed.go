@@ -8,7 +8,7 @@ import (
 )
 
 // oppose ends the wishes that cannot be carried out, or not beside others that hold, before anything is done for them. What cannot be done
-// anyway goes first, so that it stands in nobody's way. The table of docs/applications/guide-cluster.md has all pairs.
+// anyway goes first, so that it stands in nobody's way. The table of docs/internals/planner.md has all pairs.
 func (p *Planner) oppose() {
 	for _, judge := range []func(*model.Wish) (model.WishState, model.Refusal, string){p.obsolete, p.impossible, p.contested} {
 		for _, w := range slices.Clone(p.wishes.All()) {

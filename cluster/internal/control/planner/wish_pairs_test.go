@@ -54,12 +54,12 @@ func TestTwoWishesEndAsTheGuideSays(t *testing.T) {
 		}
 		table.WriteString("\n")
 	}
-	guide, err := os.ReadFile("../../../../docs/applications/guide-cluster.md")
+	guide, err := os.ReadFile("../../../../docs/internals/planner.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(guide), table.String()) {
-		t.Errorf("docs/applications/guide-cluster.md does not have\n%s", table.String())
+		t.Errorf("docs/internals/planner.md does not have\n%s", table.String())
 	}
 }
 
