@@ -21,7 +21,7 @@ import (
 // These say how many messages a router keeps. Further ones become dead letters. Their bytes count against the member's quota.Budget.
 const (
 	maxWaiting       = 1024    // while nobody is active
-	maxWaitingInMove = 1 << 16 // during a move or a failover, and until the door of the next activation is open
+	maxWaitingInMove = 1 << 16 // during a move or a failover, until the door of the next activation is open, and while the link is full
 )
 
 func capacity(awaitsDoor bool) int {
@@ -99,7 +99,9 @@ type router struct {
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
+	isFar    bool           // that location is on another member
 	near     *doors.Door    // the open door of that location, if it is on this member; it saves a lookup
+	far      actor.Process  // the farDoor of that location, once it is known; it saves a lookup
 	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
 	absent   location       // the latest remote door that a knock has not found
@@ -113,6 +115,7 @@ type router struct {
 	move        move
 	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
 	doubted     location // the latest location of which confirm has warned
+	isLinkFull  bool     // the link has refused the latest message, which therefore waits
 	hasWarned   bool     // a drop has been logged since the router last passed a message on
 }
 
@@ -161,16 +164,15 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 			return
 		}
 	}
-	if r.over || len(r.waiting) >= room {
+	switch isCrowded := len(r.waiting) >= room; {
+	case r.over, isCrowded && !r.isLinkFull:
 		r.giveUp(envelope)
-		return
-	}
-	if !r.account.HasRoom() {
+	case isCrowded, !r.account.HasRoom():
 		r.overflow(envelope)
-		return
+	default:
+		next.since = time.Now()
+		r.keep(len(r.waiting), next)
 	}
-	next.since = time.Now()
-	r.keep(len(r.waiting), next)
 }
 
 // keep puts a message at a place among those that wait. It is called with mu held.
@@ -350,6 +352,7 @@ func (r *router) end() {
 // pass sends a message to the present activation, and says whether there is one with an open door. It is called with mu held.
 func (r *router) pass(next waiting) bool {
 	envelope := next.envelope
+	r.isLinkFull = false
 	at, ok := r.target.locate()
 	if !ok {
 		return false
@@ -361,11 +364,11 @@ func (r *router) pass(next waiting) bool {
 	case at != r.at && (r.mayReturn || !r.box.isEmpty()):
 		return false
 	case at != r.at:
-		r.at, r.door, r.near = at, r.target.doorAt(at), nil
+		r.at, r.door, r.near, r.far = at, r.target.doorAt(at), nil, nil
+		r.isFar = !process.IsLocal(r.target.system, r.door)
 		r.releaseFutures()
 	}
-	system, pid := r.target.system, r.door
-	isFar := !process.IsLocal(system, pid)
+	system, pid, isFar := r.target.system, r.door, r.isFar
 	if isFar {
 		if call, is := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); is {
 			r.work.Go(func() { // a request does not cross members by itself
@@ -385,7 +388,14 @@ func (r *router) pass(next waiting) bool {
 	if !lives {
 		return false
 	}
-	if f, waits := futureOf(system, envelope); waits && !next.isBack {
+	f, isFuture := futureOf(system, envelope) // before its answer can end it
+	if r.vacant != 0 {                        // a door that has opened again sends all back until it sees a number for the second time
+		next.number = min(next.number, r.vacant)
+	}
+	if r.isLinkFull = !r.send(proc, next); r.isLinkFull {
+		return false
+	}
+	if isFuture && !next.isBack {
 		if r.futures == nil {
 			r.futures = newFutureCounter(r.life, system, pid)
 		}
@@ -394,12 +404,13 @@ func (r *router) pass(next waiting) bool {
 	if isFar && r.unconfirmed != at {
 		r.confirmLater(at)
 	}
-	r.hasWarned = false
-	r.mayReturn = isFar
-	r.move = move{}
-	if r.vacant != 0 { // a door that has opened again sends all back until it sees a number for the second time
-		next.number, r.vacant = min(next.number, r.vacant), 0
-	}
+	r.hasWarned, r.mayReturn, r.move, r.vacant = false, isFar, move{}, 0
+	return true
+}
+
+// send gives a message to the process behind the latest location. It is false if the link has no room now. It is called with mu held.
+func (r *router) send(proc actor.Process, next waiting) bool {
+	pid, envelope := r.door, next.envelope
 	switch proc := proc.(type) {
 	case *doors.Door:
 		if refuse := proc.Offer(pid, envelope, r.me.GetAddress(), next.number); refuse != nil {
@@ -408,8 +419,12 @@ func (r *router) pass(next waiting) bool {
 	case process.Routed:
 		proc.SendRouted(pid, envelope, r.me.GetAddress(), next.number)
 	case farDoor:
-		if reportLoss := proc.SendNumbered(pid, envelope, next.number); reportLoss != nil {
-			r.mu.afterUnlock(reportLoss)
+		err := proc.SendNumbered(pid, envelope, next.number)
+		if errors.Is(err, quota.ErrLinkFull) {
+			return false
+		}
+		if err != nil {
+			r.mu.afterUnlock(func() { proc.ReportLoss(pid, envelope, err) })
 		}
 	default:
 		proc.SendUserMessage(pid, envelope)
@@ -419,13 +434,17 @@ func (r *router) pass(next waiting) bool {
 
 // A farDoor is the process by which package process stands for an actor on another member.
 type farDoor interface {
-	SendNumbered(to *actor.PID, envelope any, number uint64) (reportLoss func())
+	SendNumbered(to *actor.PID, envelope any, number uint64) error
+	ReportLoss(to *actor.PID, envelope any, why error)
 }
 
 // doorProcess returns the process behind the latest location. It is called with mu held.
 func (r *router) doorProcess() (_ actor.Process, lives bool) {
 	if r.near != nil && !r.near.IsShut() {
 		return r.near, true
+	}
+	if r.far != nil {
+		return r.far, true
 	}
 	r.near = nil
 	proc, lives := r.target.system.ProcessRegistry.Get(r.door)
@@ -434,6 +453,9 @@ func (r *router) doorProcess() (_ actor.Process, lives bool) {
 			return nil, false
 		}
 		r.near = d
+	}
+	if _, isFar := proc.(farDoor); isFar {
+		r.far = proc
 	}
 	return proc, lives
 }

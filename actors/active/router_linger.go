@@ -9,7 +9,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/plumbing/doors"
-	"github.com/gendac/gendac/behaviours/process"
 )
 
 // lingerFor is how long a member that stops gracefully still answers the knocks of routers.
@@ -51,6 +50,5 @@ func (r *router) keepsMessages() bool {
 func (r *router) awaitsMove() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isFar := r.door != nil && !process.IsLocal(r.target.system, r.door)
-	return isFar && len(r.waiting) > 0 && time.Since(r.move.seenAt) < lingerFor
+	return r.isFar && len(r.waiting) > 0 && time.Since(r.move.seenAt) < lingerFor
 }

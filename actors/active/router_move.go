@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -55,26 +56,28 @@ type returned struct {
 type returnBox struct {
 	mu       sync.Mutex
 	messages []returned
+	isFilled atomic.Bool // spares each message the lock
 }
 
 func (b *returnBox) put(msg returned) (isFirst bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.messages = append(b.messages, msg)
+	b.isFilled.Store(true)
 	return len(b.messages) == 1
 }
 
-func (b *returnBox) isEmpty() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.messages) == 0
-}
+func (b *returnBox) isEmpty() bool { return !b.isFilled.Load() }
 
 func (b *returnBox) take() []returned {
+	if b.isEmpty() {
+		return nil
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	messages := b.messages
 	b.messages = nil
+	b.isFilled.Store(false)
 	return messages
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
@@ -104,14 +105,13 @@ func (p *plane) askRemote(a *asker, to *actor.PID, req any, timeout time.Duratio
 		a.tell(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
 		return
 	}
-	buf := protocol.NewBuffer()
-	defer buf.Release()
-	body, err := buf.Encode(req)
+	body, buf, err := protocol.EncodePayload(req)
 	if err != nil {
 		gotypes.UsesOf(p.system).NoteFailure(err)
 		a.tell(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})
 		return
 	}
+	defer buffers.Put(buf)
 	r := &relay{plane: p, port: t.port, ref: p.newRef(), waiter: a, to: to}
 	r.open.Store(true)
 	a.keep(r)

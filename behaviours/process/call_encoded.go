@@ -3,6 +3,7 @@ package process
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -44,7 +45,7 @@ func CallEncoded(ctx context.Context, system *actor.ActorSystem, to *actor.PID, 
 	var out outcome
 	var err error
 	if to != nil && !p.local(to) {
-		out, err = p.exchangeRemote(ctx, s, to, protocol.Payload{Body: call.Request}, patienceOf(ctx, call))
+		out, err = p.exchangeRemote(ctx, s, remoteRequest{to: to, body: protocol.Payload{Body: call.Request}}, patienceOf(ctx, call))
 	} else {
 		out, err = p.exchangeEncoded(ctx, s, to, call)
 	}
@@ -74,7 +75,7 @@ func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, cal
 		return outcome{err: &ExitError{Who: to, Reason: ErrNoProc}}, nil
 	}
 	if handler, is := proc.(Handler); is {
-		seq := s.openEncoded()
+		seq := s.openEncoded(math.MaxInt)
 		if handler.HandleEncoded(From{s, seq}, call.Request) {
 			return s.waitFor(ctx, seq, patienceOf(ctx, call))
 		}

@@ -33,8 +33,8 @@ type slot struct {
 	watched atomic.Pointer[message] // the call that last watched its target
 	lateness
 
-	wantsPayload atomic.Bool      // the call that waits decodes its reply itself
-	reply        protocol.Payload // of such a call; its bytes are used again
+	keeps atomic.Int64     // the call that waits decodes a reply itself, if that has fewer bytes
+	reply protocol.Payload // of such a call; its bytes are used again
 }
 
 var (
@@ -58,15 +58,16 @@ func (s *slot) open(seq uint64, to *actor.PID, proc actor.Process) *message {
 	m.request.From = From{caller: s, seq: seq}
 	m.sender.Address, m.sender.Id, m.sender.RequestId = s.plane.system.Address(), s.id, uint32(seq)
 	m.envelope.Sender = &m.sender
-	s.wantsPayload.Store(false)
+	s.keeps.Store(0)
 	s.use.Store(seq)
 	return m
 }
 
-// openEncoded makes the slot wait for a new call, whose reply it keeps encoded, and returns the number of that call.
-func (s *slot) openEncoded() uint64 {
+// openEncoded makes the slot wait for a new call, whose reply it keeps encoded, and returns the number of that call. It decodes a reply
+// of keeps bytes or more.
+func (s *slot) openEncoded(keeps int) uint64 {
 	seq := s.plane.seq.Add(1)
-	s.wantsPayload.Store(true)
+	s.keeps.Store(int64(keeps))
 	s.use.Store(seq)
 	return seq
 }
@@ -83,7 +84,7 @@ func (s *slot) deliver(seq uint64, out outcome) bool {
 }
 
 func (s *slot) deliverPayload(seq uint64, reply protocol.Payload) bool {
-	if !s.wantsPayload.Load() {
+	if int64(len(reply.Body.Data)) >= s.keeps.Load() {
 		return s.deliver(seq, outcomeOf(reply))
 	}
 	if seq == 0 || !s.use.CompareAndSwap(seq, 0) {

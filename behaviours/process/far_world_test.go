@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
 )
@@ -49,7 +50,7 @@ func (c carrier) Carry(address string, frame []byte) error {
 // leanCarrier is the carrier between members that read lean frames.
 type leanCarrier struct{ carrier }
 
-func (c leanCarrier) CarryLean(address string, head, body []byte) error {
+func (c leanCarrier) CarryLean(address string, _ quota.Flow, head, body []byte) error {
 	if !c.w.lean {
 		return errors.ErrUnsupported
 	}

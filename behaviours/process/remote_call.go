@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
@@ -23,16 +25,14 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	if p.connection.Load() == nil {
 		return nil, fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)
 	}
-	buf := protocol.NewBuffer()
-	defer buf.Release()
-	body, err := buf.Encode(req)
+	body, buf, err := protocol.EncodePayload(req)
 	if err != nil {
 		gotypes.UsesOf(p.system).NoteFailure(err)
 		return nil, fmt.Errorf("process: call to %s: %w", to, err)
 	}
 	s := p.slots.get()
 	defer p.slots.put(s)
-	out, err := p.exchangeRemote(ctx, s, to, body, patienceOf(ctx, EncodedCall{}))
+	out, err := p.exchangeRemote(ctx, s, remoteRequest{to: to, body: body, lent: buf}, patienceOf(ctx, EncodedCall{}))
 	if err != nil {
 		return nil, callError(to, req, err)
 	}
@@ -42,14 +42,29 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	return out.value, out.err
 }
 
-// exchangeRemote calls a process of another member. The error says why the caller has given up.
-func (p *plane) exchangeRemote(ctx context.Context, s *slot, to *actor.PID, req protocol.Payload, wait patience) (outcome, error) {
-	t := p.connection.Load()
+// A remoteRequest is a call to a process of another member.
+type remoteRequest struct {
+	to   *actor.PID
+	body protocol.Payload
+	// lent has the body, and goes back before the wait. It is nil for a caller that encodes and decodes by itself.
+	lent *[]byte
+}
+
+// exchangeRemote makes a call. The error says why the caller has given up.
+func (p *plane) exchangeRemote(ctx context.Context, s *slot, req remoteRequest, wait patience) (outcome, error) {
+	t, to := p.connection.Load(), req.to
 	if t == nil {
-		return outcome{err: fmt.Errorf("%w: call of %s to %s: %w", ErrNodeDown, req.Body.Type, to, errNoCarrier)}, nil
+		return outcome{err: fmt.Errorf("%w: call of %s to %s: %w", ErrNodeDown, req.body.Body.Type, to, errNoCarrier)}, nil
 	}
-	seq, dropped := s.openEncoded(), t.port.Drops()
-	t.port.Call(s, seq, to, req, time.Until(wait.deadline))
+	keeps := math.MaxInt
+	if req.lent != nil {
+		keeps = maxIdleReply // a larger reply is decoded at once, which saves a copy
+	}
+	seq, dropped := s.openEncoded(keeps), t.port.Drops()
+	t.port.Call(s, seq, to, req.body, time.Until(wait.deadline))
+	if req.lent != nil {
+		buffers.Put(req.lent)
+	}
 	wasCarriedFirst := t.port.Drops() == dropped
 	out, err := s.waitFor(ctx, seq, wait)
 	if wasCarriedFirst && errors.Is(out.err, protocol.ErrDropped) {

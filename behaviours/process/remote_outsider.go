@@ -6,7 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/gendac/gendac/behaviours/process/internal/wire"
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
 // An outsider is an actor of a process that is no member. Only protoactor's remote reaches it, and not every member has one. So a member
@@ -31,10 +31,10 @@ func (t *connection) behindProxy(pid *actor.PID) (outsider *actor.PID, is bool) 
 }
 
 // senderOf returns the PID at which this member can answer a message of the member at address, or nil.
-func (t *connection) senderOf(address string, n *wire.Note) (sender *actor.PID) {
-	if n.GetSender() != "" {
-		sender = &actor.PID{Address: address, Id: n.GetSender(), RequestId: n.GetSenderRequest()}
-	} else if s := n.GetStranger(); s != nil {
+func (t *connection) senderOf(address string, n *protocol.Note) (sender *actor.PID) {
+	if n.Sender != "" {
+		sender = &actor.PID{Address: address, Id: n.Sender, RequestId: n.SenderRequest}
+	} else if s := n.Rare.GetStranger(); s != nil {
 		sender = &actor.PID{Address: s.GetAddress(), Id: s.GetId(), RequestId: s.GetRequest()}
 	}
 	if outsider, is := t.behindProxy(sender); is {

@@ -6,7 +6,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
@@ -24,53 +26,66 @@ type Routed interface {
 
 // SendUserMessage sends a message to another member. If that fails, the message becomes a dead letter.
 func (f *remoteProcess) SendUserMessage(pid *actor.PID, envelope any) {
-	if reportLoss := f.SendNumbered(pid, envelope, 0); reportLoss != nil {
-		reportLoss()
+	if err := f.SendNumbered(pid, envelope, 0); err != nil {
+		f.ReportLoss(pid, envelope, err)
 	}
 }
 
-// SendNumbered sends a router's message to a Routed process on another member, which knows the router's address from the link. If that
-// fails, it returns the function that makes the dead letter. The router calls that without its lock, since a subscriber may send to it.
-func (f *remoteProcess) SendNumbered(pid *actor.PID, envelope any, number uint64) (reportLoss func()) {
+// SendBack is SendUserMessage for a message that an instance returns to a router.
+func (f *remoteProcess) SendBack(router *actor.PID, envelope any) {
+	if err := f.send(router, envelope, 0, quota.Returns); err != nil {
+		f.ReportLoss(router, envelope, err)
+	}
+}
+
+// SendNumbered sends a router's message to a Routed process on another member, which knows the router's address from the link. After an
+// error, the router keeps the message or calls ReportLoss.
+func (f *remoteProcess) SendNumbered(pid *actor.PID, envelope any, number uint64) error {
+	return f.send(pid, envelope, number, quota.Messages)
+}
+
+func (f *remoteProcess) send(pid *actor.PID, envelope any, number uint64, kind quota.Kind) error {
 	t := f.connection.Load()
 	if t == nil {
-		return func() { f.system.DeadLetter.SendUserMessage(pid, envelope) }
+		return errNoCarrier
 	}
 	header, msg, sender := actor.UnwrapEnvelope(envelope)
-	buf := protocol.NewBuffer()
-	defer buf.Release()
-	body, err := buf.Encode(msg)
-	if err == nil {
-		note := &wire.Note{To: pid.GetId(), ToRequest: pid.GetRequestId(), Body: body.Wire(), Routed: number}
-		if header != nil && header.Length() > 0 {
-			note.Header = header.ToMap()
-		}
-		switch {
-		case sender == nil:
-		case t.plane.local(sender):
-			note.Sender, note.SenderRequest = sender.GetId(), sender.GetRequestId()
-		case t.hasRemote() && !t.beside.member(sender.GetAddress()):
-			note.Sender, note.SenderRequest = proxyID(sender), sender.GetRequestId()
-		default:
-			note.Stranger = &wire.Stranger{Address: sender.GetAddress(), Id: sender.GetId(), Request: sender.GetRequestId()}
-		}
-		err = t.port.SendNote(pid.GetAddress(), note)
+	body, buf, err := protocol.EncodePayload(msg)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		return nil
+	defer buffers.Put(buf)
+	note := protocol.Note{To: pid, Body: body, Routed: number}
+	var stranger *wire.Stranger
+	switch {
+	case sender == nil:
+	case t.plane.local(sender):
+		note.Sender, note.SenderRequest = sender.GetId(), sender.GetRequestId()
+	case t.hasRemote() && !t.beside.member(sender.GetAddress()):
+		note.Sender, note.SenderRequest = proxyID(sender), sender.GetRequestId()
+	default:
+		stranger = &wire.Stranger{Address: sender.GetAddress(), Id: sender.GetId(), Request: sender.GetRequestId()}
 	}
-	return f.lossOf(pid, envelope, err)
+	if header != nil && header.Length() > 0 {
+		note.Rare = &wire.Note{Header: header.ToMap(), Stranger: stranger}
+	} else if stranger != nil {
+		note.Rare = &wire.Note{Stranger: stranger}
+	}
+	return t.port.SendNote(note, kind)
 }
 
-// lossOf returns the function that logs a message which was not sent, and makes a dead letter of it.
-func (f *remoteProcess) lossOf(pid *actor.PID, envelope any, why error) func() {
-	return func() {
-		if _, isRefusal := actor.UnwrapEnvelopeMessage(envelope).(*actor.DeadLetterResponse); errors.Is(why, ErrUnsupported) && !isRefusal {
-			f.unsendable(pid, why)
-		}
-		f.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
-		f.system.DeadLetter.SendUserMessage(pid, envelope)
+// ReportLoss logs a message that was not sent, and makes a dead letter of it. It may run user code.
+func (f *remoteProcess) ReportLoss(pid *actor.PID, envelope any, why error) {
+	if _, isRefusal := actor.UnwrapEnvelopeMessage(envelope).(*actor.DeadLetterResponse); errors.Is(why, ErrUnsupported) && !isRefusal {
+		f.unsendable(pid, why)
 	}
+	if errors.Is(why, quota.ErrLinkFull) {
+		if overflow := QuotaOf(f.system).CountDrop(pid.GetAddress()); overflow.Refused == 1 {
+			f.system.Logger().Warn("messages are refused, because too many wait", slog.String("actor", pid.String()), slog.String("reason", overflow.String()))
+		}
+	}
+	f.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
+	f.system.DeadLetter.SendUserMessage(pid, envelope)
 }
 
 // unsendable reports a message that cannot cross members, which is a mistake of the program. A future that waits for the message fails.
@@ -83,12 +98,10 @@ func (f *remoteProcess) unsendable(pid *actor.PID, why error) {
 }
 
 // Noted implements protocol.Local.
-func (t *connection) Noted(address string, n *wire.Note) {
-	system := t.plane.system
-	to := actor.NewPID(system.Address(), n.GetTo())
-	to.RequestId = n.GetToRequest()
-	sender := t.senderOf(address, n)
-	msg, err := protocol.PayloadOf(n.GetBody()).Decode()
+func (t *connection) Noted(address string, n protocol.Note) {
+	system, to, header := t.plane.system, n.To, n.Rare.GetHeader()
+	sender := t.senderOf(address, &n)
+	msg, err := n.Body.Decode()
 	if err != nil {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
 		if sender != nil {
@@ -103,13 +116,16 @@ func (t *connection) Noted(address string, n *wire.Note) {
 	if !exists {
 		if outsider, is := t.behindProxy(to); is {
 			proc, _ = system.ProcessRegistry.Get(outsider)
-			proc.SendUserMessage(outsider, &actor.MessageEnvelope{Header: n.GetHeader(), Message: msg}) // an outsider cannot reach the sender
+			proc.SendUserMessage(outsider, &actor.MessageEnvelope{Header: header, Message: msg}) // an outsider cannot reach the sender
 			return
 		}
 	}
-	envelope := &actor.MessageEnvelope{Header: n.GetHeader(), Message: orRemoteError(msg, n.GetHeader()), Sender: sender}
-	if routed, is := proc.(Routed); is && n.GetRouted() != 0 {
-		routed.SendRouted(to, envelope, address, n.GetRouted())
+	envelope := orRemoteError(msg, header)
+	if header != nil || sender != nil || msg == nil { // a mailbox takes nil for its end
+		envelope = &actor.MessageEnvelope{Header: header, Message: envelope, Sender: sender}
+	}
+	if routed, is := proc.(Routed); is && n.Routed != 0 {
+		routed.SendRouted(to, envelope, address, n.Routed)
 		return
 	}
 	routers.Send(system, proc, to, envelope)

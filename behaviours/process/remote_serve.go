@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
@@ -61,13 +62,12 @@ func (m *remoteCaller) answer(seq uint64, out outcome) (isSent bool, err error) 
 	if out.err != nil {
 		return m.peer().Fail(seq, out.err), out.err
 	}
-	buf := protocol.NewBuffer()
-	defer buf.Release()
-	reply, err := buf.Encode(out.value)
+	reply, buf, err := protocol.EncodePayload(out.value)
 	if err != nil {
 		gotypes.UsesOf(m.peer().System()).NoteFailure(err)
 		return m.answer(seq, outcome{err: badReply(err)})
 	}
+	defer buffers.Put(buf)
 	return m.answerWith(seq, reply)
 }
 

@@ -55,7 +55,12 @@ func (s Stamp) Return(system *actor.ActorSystem, instance string, epoch uint64, 
 	}
 	router := actor.NewPID(s.Address, RouterID(instance))
 	proc, _ := system.ProcessRegistry.Get(router)
-	proc.SendUserMessage(router, withHeader(envelope, returnHeader, s.Number, strconv.FormatUint(epoch, 10)))
+	back := withHeader(envelope, returnHeader, s.Number, strconv.FormatUint(epoch, 10))
+	if far, is := proc.(interface{ SendBack(*actor.PID, any) }); is {
+		far.SendBack(router, back)
+	} else {
+		proc.SendUserMessage(router, back)
+	}
 	return true
 }
 

@@ -1,5 +1,5 @@
 // Package quota is not for users: it bounds the bytes of the messages that wait for the applications of one member, at their doors and in
-// routers.
+// routers, and of those that wait for a link.
 //
 // The queues share one Budget by a dynamic threshold, as the ports of a network switch share its buffer. A queue may grow while it is
 // smaller than three times what is free. So a single flooded queue gets three quarters, and some room is always left for the others.
@@ -43,12 +43,15 @@ type Budget struct {
 
 	mu          sync.Mutex
 	recountedAt time.Time
-	overflows   map[string]Overflow // by instance
+	overflows   map[queueName]Overflow
 }
 
-// An Overflow is a run of refusals of messages for one instance.
+type queueName struct{ instance, link string }
+
+// An Overflow is a run of refusals of messages for one instance, or for one link.
 type Overflow struct {
 	Instance      string
+	Link          string // the address of the peer, in place of Instance
 	Since, Latest time.Time
 	Refused       int
 	Bytes         int64 // the bytes that waited at the latest refusal
@@ -73,15 +76,15 @@ func (b *Budget) Refused() int64 { return b.refused.Load() }
 func (b *Budget) Overflows() (all []Overflow) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for instance, o := range b.overflows {
+	for name, o := range b.overflows {
 		if time.Since(o.Latest) < overflowLasts {
 			all = append(all, o)
 		} else {
-			delete(b.overflows, instance)
+			delete(b.overflows, name)
 		}
 	}
 	slices.SortFunc(all, func(a, b Overflow) int {
-		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Instance, b.Instance))
+		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Instance, b.Instance), cmp.Compare(a.Link, b.Link))
 	})
 	return all
 }
@@ -170,23 +173,33 @@ func (a *Account) unlist() {
 
 // CountRefusal notes a message that has found no room, and returns the Overflow that it belongs to.
 func (a *Account) CountRefusal() Overflow {
-	b, now := a.Budget, time.Now()
+	return a.Budget.count(queueName{instance: a.Instance}, a.bytes.Load())
+}
+
+// CountDrop is CountRefusal for a message that has found no room on the link to an address.
+func (b *Budget) CountDrop(address string) Overflow { return b.count(queueName{link: address}, 0) }
+
+func (b *Budget) count(name queueName, bytes int64) Overflow {
+	now := time.Now()
 	b.refused.Add(1)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	o := b.overflows[a.Instance]
+	o := b.overflows[name]
 	if now.Sub(o.Latest) >= overflowLasts {
-		o = Overflow{Instance: a.Instance, Since: now}
+		o = Overflow{Instance: name.instance, Link: name.link, Since: now}
 	}
-	o.Latest, o.Bytes = now, a.bytes.Load()
+	o.Latest, o.Bytes = now, bytes
 	o.Refused++
 	if b.overflows == nil {
-		b.overflows = map[string]Overflow{}
+		b.overflows = map[queueName]Overflow{}
 	}
-	b.overflows[a.Instance] = o
+	b.overflows[name] = o
 	return o
 }
 
 func (o Overflow) String() string {
+	if o.Link != "" {
+		return fmt.Sprintf("messages to the member at %s are dropped, because they come faster than its link takes them", o.Link)
+	}
 	return fmt.Sprintf("%.1f MiB of messages wait for %s, which is its share of the member's memory", float64(o.Bytes)/(1<<20), o.Instance)
 }

@@ -8,8 +8,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/plumbing/reasons"
-	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
 
 // A Caller waits for the answers to calls, which it tells apart by their numbers.
@@ -79,40 +80,11 @@ func (t *Port) takeCall(seq uint64) (outgoingCall, bool) {
 	return c, ok
 }
 
-// sendCall sends a call in the best frame that the other member reads.
 func (t *Port) sendCall(ref Ref, to *actor.PID, req Payload, within time.Duration) error {
-	head := NewBuffer()
-	defer head.Release()
-	head.bytes = appendCallHead(head.bytes, ref, within, to.GetId(), req)
-	sent, err := t.sendLean(to.GetAddress(), head.bytes, req.Body.Data)
-	if !sent && err == nil {
-		ask := &wire.Ask{Ref: wireRef(ref), To: to.GetId(), Body: req.Wire(), Within: int64(within)}
-		err = t.send(to.GetAddress(), &wire.Frame{What: &wire.Frame_Ask{Ask: ask}})
-	}
-	return err
-}
-
-// sendLean returns false and no error if the member has to be sent a wire.Frame instead.
-func (t *Port) sendLean(address string, head, body []byte) (sent bool, err error) {
-	if t.lean == nil {
-		return false, nil
-	}
-	switch err := t.lean.CarryLean(address, head, body); {
-	case err == nil:
-		return true, nil
-	case errors.Is(err, errors.ErrUnsupported):
-		return false, nil
-	default:
-		return false, carrierError(err)
-	}
-}
-
-// carrierError is ErrNodeDown, unless the carrier has refused the frame itself.
-func carrierError(err error) error {
-	if errors.Is(err, reasons.ErrUnsupported) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", reasons.ErrNodeDown, err)
+	head := buffers.Get(0)
+	defer buffers.Put(head)
+	*head = appendCallHead(*head, ref, within, to.GetId(), req)
+	return t.carry(to.GetAddress(), quota.Flow{Kind: quota.Calls, To: to.GetId()}, *head, req.Body.Data)
 }
 
 // answered takes the answer to a call, unless the call was of a former incarnation or has been given up.

@@ -24,7 +24,11 @@ func Encode(buf []byte, msg proto.Message) (Encoded, error) {
 	if msg == nil {
 		return Encoded{Data: buf}, nil
 	}
-	data, err := proto.MarshalOptions{}.MarshalAppend(buf, msg)
+	return encode(proto.MarshalOptions{}, buf, msg)
+}
+
+func encode(options proto.MarshalOptions, buf []byte, msg proto.Message) (Encoded, error) {
+	data, err := options.MarshalAppend(buf, msg)
 	if err != nil {
 		return Encoded{}, err
 	}

@@ -6,18 +6,19 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 )
 
-// A LeanCarrier is a Carrier that also takes lean frames. These carry calls and their replies with less work than protobuf
-// frames. Port.Arrived takes both kinds.
+// A LeanCarrier is a Carrier that takes a frame without a copy, and shares a link among flows.
 type LeanCarrier interface {
 	Carrier
 	// CarryLean is Carry for the frame that consists of head and body, and keeps neither. Frames of both methods share one order. It
-	// returns errors.ErrUnsupported itself if the frame would have to wait for a link.
-	CarryLean(address string, head, body []byte) error
+	// returns errors.ErrUnsupported itself if the frame would have to wait for a link, and quota.ErrLinkFull if the flow has used up its share.
+	CarryLean(address string, flow quota.Flow, head, body []byte) error
 }
 
-// A lean frame begins with one of these bytes, with which no protobuf message begins. Then follow:
+// A lean frame carries a call or its reply. It begins with one of these bytes, with which no protobuf message begins. Then follow:
 //
 //	both:        the incarnation of the caller (8 bytes, little-endian), the number of the call (varint)
 //	a call only: the nanoseconds that the caller waits (varint), the id of the target (string)

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
 	"github.com/gendac/gendac/behaviours/plumbing/reasons"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
@@ -38,26 +38,28 @@ type Payload struct {
 // typeURLPrefix is what a protobuf Any has before the name of its message.
 const typeURLPrefix = "type.googleapis.com/"
 
-// Encode puts a message, which may be nil, into the empty buffer.
-func (b *Buffer) Encode(msg any) (Payload, error) {
-	var out Payload
+// EncodePayload encodes a message, which may be nil. Unless it fails, its caller gives the buffer to buffers.Put when the payload is sent.
+func EncodePayload(msg any) (out Payload, buf *[]byte, err error) {
 	if c, ok := msg.(Carried); ok {
 		out.As, msg = c.Carried()
 	}
-	if msg == nil {
-		return out, nil
-	}
-	var err error
-	if m, isProto := msg.(proto.Message); !isProto {
-		out.Body.Type, out.Body.Data, err = gotypes.Marshal(b.bytes, msg)
-	} else if out.Body, err = Encode(b.bytes, m); err != nil {
-		err = fmt.Errorf("%T: %w", msg, err)
+	switch m := msg.(type) {
+	case nil:
+		return out, buffers.Get(0), nil
+	case proto.Message:
+		buf = buffers.Get(proto.Size(m))
+		if out.Body, err = encode(proto.MarshalOptions{UseCachedSize: true}, *buf, m); err != nil {
+			err = fmt.Errorf("%T: %w", msg, err)
+		}
+	default:
+		buf = buffers.Get(0)
+		out.Body.Type, out.Body.Data, err = gotypes.Marshal(*buf, msg)
 	}
 	if err != nil {
-		return Payload{}, fmt.Errorf("%w: %w", reasons.ErrUnsupported, err)
+		return Payload{}, nil, fmt.Errorf("%w: %w", reasons.ErrUnsupported, err)
 	}
-	b.bytes = out.Body.Data
-	return out, nil
+	*buf = out.Body.Data
+	return out, buf, nil
 }
 
 // Decode returns a new message, in its envelope if it has one.
@@ -83,37 +85,9 @@ func (p Payload) decodeBody() (any, error) {
 	return p.Body.Decode()
 }
 
-// Wire returns the payload for a wire.Frame. It shares the bytes of the message.
-func (p Payload) Wire() *wire.Payload {
-	out := &wire.Payload{As: p.As}
-	if p.Body.Type != "" {
-		out.Value = &anypb.Any{TypeUrl: typeURLPrefix + p.Body.Type, Value: p.Body.Data}
-	}
-	return out
-}
-
-// PayloadOf is the inverse of Payload.Wire.
+// PayloadOf returns the payload of a wire.Frame. It shares the bytes of the message.
 func PayloadOf(in *wire.Payload) Payload {
 	url := in.GetValue().GetTypeUrl()
 	name := url[strings.LastIndexByte(url, '/')+1:]
 	return Payload{As: in.GetAs(), Body: Encoded{Type: name, Data: in.GetValue().GetValue()}}
-}
-
-// maxPooled is the capacity of the largest buffer that is kept for another message.
-const maxPooled = 64 << 10
-
-// A Buffer holds one message while that is encoded and sent.
-type Buffer struct{ bytes []byte }
-
-var buffers = sync.Pool{New: func() any { return &Buffer{make([]byte, 0, 256)} }}
-
-// NewBuffer returns an empty Buffer, which its user releases.
-func NewBuffer() *Buffer { return buffers.Get().(*Buffer) }
-
-// Release ends the use of the Buffer, and of the Payload that it has encoded.
-func (b *Buffer) Release() {
-	if cap(b.bytes) <= maxPooled {
-		b.bytes = b.bytes[:0]
-		buffers.Put(b)
-	}
 }

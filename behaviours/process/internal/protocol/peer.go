@@ -6,6 +6,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
 
@@ -18,7 +20,7 @@ type Peer struct {
 	port    *Port
 	address string
 	born    uint64                // the other member's incarnation
-	targets map[string]*actor.PID // the targets of its calls, by id, to save allocations; only Arrived uses it
+	targets map[string]*actor.PID // the targets of its calls and notes, by id, to save allocations; only Arrived uses it
 }
 
 func (t *Port) peerAt(address string, incarnation uint64) *Peer {
@@ -30,7 +32,15 @@ func (t *Port) peerAt(address string, incarnation uint64) *Peer {
 	return m
 }
 
-// Target returns the PID of an actor of this member. Only Local.Asked may call it.
+// anyPeerAt is peerAt for a frame that names no incarnation.
+func (t *Port) anyPeerAt(address string) *Peer {
+	if known, ok := t.peers.Load(address); ok {
+		return known.(*Peer)
+	}
+	return t.peerAt(address, 0)
+}
+
+// Target returns the PID of an actor of this member. It may be called only within Port.Arrived.
 func (m *Peer) Target(id []byte) *actor.PID {
 	if pid, ok := m.targets[string(id)]; ok {
 		return pid
@@ -61,28 +71,20 @@ func (m *Peer) System() *actor.ActorSystem { return m.port.system }
 
 // Reply answers a call.
 func (m *Peer) Reply(seq uint64, reply Payload) error {
-	ref := Ref{m.born, seq}
-	head := NewBuffer()
-	defer head.Release()
-	head.bytes = appendReplyHead(head.bytes, ref, reply)
-	sent, err := m.port.sendLean(m.address, head.bytes, reply.Body.Data)
-	if !sent && err == nil {
-		err = m.send(&wire.Answer{Ref: wireRef(ref), Body: reply.Wire()})
-	}
-	return err
+	head := buffers.Get(0)
+	defer buffers.Put(head)
+	*head = appendReplyHead(*head, Ref{m.born, seq}, reply)
+	return m.port.carry(m.address, quota.Flow{Kind: quota.Replies}, *head, reply.Body.Data)
 }
 
 // Fail answers a call with an error, and reports whether that could be sent.
 func (m *Peer) Fail(seq uint64, failure error) bool {
-	err := m.send(&wire.Answer{Ref: wireRef(Ref{m.born, seq}), Failure: m.port.local.FailureOf(failure)})
+	answer := &wire.Answer{Ref: wireRef(Ref{m.born, seq}), Failure: m.port.local.FailureOf(failure)}
+	err := m.port.send(m.address, &wire.Frame{What: &wire.Frame_Answer{Answer: answer}})
 	if err != nil {
 		m.port.system.Logger().Debug("answer not sent", slog.String("addr", m.address), slog.Any("err", err))
 	}
 	return err == nil
-}
-
-func (m *Peer) send(a *wire.Answer) error {
-	return m.port.send(m.address, &wire.Frame{What: &wire.Frame_Answer{Answer: a}})
 }
 
 // A Served call waits for an actor of this member.

@@ -3,8 +3,10 @@
 package protocol
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/plumbing/reasons"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
@@ -39,8 +42,8 @@ type Local interface {
 
 	// Asked takes a call, which it answers through the Peer. It keeps neither target nor req.
 	Asked(from *Peer, seq uint64, target []byte, req Payload, within time.Duration)
-	// Noted takes a message that nobody waits for.
-	Noted(address string, note *wire.Note)
+	// Noted takes a message that nobody waits for. It does not keep the bytes of the body.
+	Noted(address string, note Note)
 	// Monitor begins a monitor of target for another member, under the reference ref. It ends with Watch.Report, or by Demonitor.
 	Monitor(w *Watch, ref Ref, target string, outlastsRestart bool)
 	Demonitor(ref Ref)
@@ -129,18 +132,26 @@ func (t *Port) addresses() map[string]bool {
 
 func (t *Port) send(address string, frame *wire.Frame) error {
 	data, err := proto.Marshal(frame)
-	return t.carry(address, data, err)
+	if err != nil {
+		return fmt.Errorf("%w: %w", reasons.ErrUnsupported, err) // a string that is not UTF-8
+	}
+	return t.carry(address, quota.Flow{}, data, nil)
 }
 
-// carry sends an encoded frame, unless its encoding has failed.
-func (t *Port) carry(address string, data []byte, errEncoding error) error {
-	if errEncoding != nil {
-		return fmt.Errorf("%w: %w", reasons.ErrUnsupported, errEncoding) // a string that is not UTF-8
+// carry sends the frame that consists of head and body, and keeps neither. Its error is ErrNodeDown, unless the carrier has refused the
+// frame itself.
+func (t *Port) carry(address string, flow quota.Flow, head, body []byte) error {
+	err := errors.ErrUnsupported
+	if t.lean != nil {
+		err = t.lean.CarryLean(address, flow, head, body)
 	}
-	if err := t.carrier.Carry(address, data); err != nil {
-		return carrierError(err)
+	if errors.Is(err, errors.ErrUnsupported) {
+		err = t.carrier.Carry(address, slices.Concat(head, body))
 	}
-	return nil
+	if err == nil || errors.Is(err, reasons.ErrUnsupported) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", reasons.ErrNodeDown, err)
 }
 
 // say sends a frame that may get lost.
@@ -155,8 +166,8 @@ func (t *Port) Arrived(address string, data []byte) {
 	read := t.readFrame
 	if isLean(data) {
 		read = t.readLean
-	} else if note, is := noteIn(data); is {
-		read, data = t.readNote, note
+	} else if len(data) > 0 && data[0] == noteTag {
+		read = t.readNote
 	}
 	if err := read(address, data); err != nil {
 		t.system.Logger().Warn("dropped a frame that is not readable", slog.String("addr", address), slog.Any("err", err))
@@ -182,7 +193,7 @@ func (t *Port) readFrame(address string, data []byte) error {
 		return err
 	}
 	switch what := frame.GetWhat().(type) {
-	case *wire.Frame_Ask:
+	case *wire.Frame_Ask: // a member of 0.8 sends one while its link is being made
 		ask, ref := what.Ask, refOf(what.Ask.GetRef())
 		t.asked(t.peerAt(address, ref.Incarnation), ref.Seq, []byte(ask.GetTo()), PayloadOf(ask.GetBody()), time.Duration(ask.GetWithin()))
 	case *wire.Frame_Answer:
@@ -195,8 +206,6 @@ func (t *Port) readFrame(address string, data []byte) error {
 		t.ended(address, what.Ended)
 	case *wire.Frame_Seen:
 		t.seen(address, what.Seen)
-	case *wire.Frame_Note:
-		t.local.Noted(address, what.Note)
 	case *wire.Frame_Link:
 		t.linked(address, what.Link)
 	case *wire.Frame_Unlink:

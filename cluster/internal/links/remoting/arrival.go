@@ -1,11 +1,13 @@
 package remoting
 
 import (
+	"bytes"
 	"iter"
 
-	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/behaviours/plumbing/fields"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -24,20 +26,21 @@ const (
 type arrival struct {
 	envelopes []*process.Envelope // those that are well-formed, and for the shell
 	foreign   int                 // all other items
+	held      mem.Buffer          // has the frames of the envelopes, until reset
 
 	isEnvelope, isShell []bool // for each type name and each target of the batch
 	fieldsLeft          int
 	err                 error
 }
 
-// decode replaces the contents with those of an encoded message. It does not keep data.
+// decode replaces the contents with those of an encoded message. Runs of frames point into data.
 func (a *arrival) decode(data []byte) error {
 	a.reset()
 	hasBatch := false
 	for f := range a.fields(data) {
-		if f.isBytes(fieldBatch) {
+		if f.IsBytes(fieldBatch) {
 			hasBatch = true
-			a.addBatch(f.bytes)
+			a.addBatch(f.Bytes)
 		}
 	}
 	if !hasBatch {
@@ -48,6 +51,10 @@ func (a *arrival) decode(data []byte) error {
 
 // reset lets go of the envelopes.
 func (a *arrival) reset() {
+	if a.held != nil {
+		a.held.Free()
+		a.held = nil
+	}
 	clear(a.envelopes)
 	a.envelopes, a.foreign = a.envelopes[:0], 0
 	a.fieldsLeft, a.err = maxFields, nil
@@ -58,12 +65,12 @@ func (a *arrival) addBatch(data []byte) {
 	items := make([][]byte, 0, 8)
 	for f := range a.fields(data) {
 		switch {
-		case f.isBytes(fieldTypeNames):
-			a.isEnvelope = append(a.isEnvelope, string(f.bytes) == envelopeType)
-		case f.isBytes(fieldTargets):
-			a.isShell = append(a.isShell, a.namesShell(f.bytes))
-		case f.isBytes(fieldEnvelopes):
-			items = append(items, f.bytes)
+		case f.IsBytes(fieldTypeNames):
+			a.isEnvelope = append(a.isEnvelope, string(f.Bytes) == envelopeType)
+		case f.IsBytes(fieldTargets):
+			a.isShell = append(a.isShell, a.namesShell(f.Bytes))
+		case f.IsBytes(fieldEnvelopes):
+			items = append(items, f.Bytes)
 		}
 	}
 	for _, item := range items {
@@ -78,8 +85,8 @@ func (a *arrival) addBatch(data []byte) {
 // namesShell reads a wire.Target.
 func (a *arrival) namesShell(target []byte) (is bool) {
 	for f := range a.fields(target) {
-		if f.isBytes(fieldTargetID) {
-			is = string(f.bytes) == ShellName
+		if f.IsBytes(fieldTargetID) {
+			is = string(f.Bytes) == ShellName
 		}
 	}
 	return is
@@ -93,22 +100,22 @@ func (a *arrival) envelopeIn(item []byte) *process.Envelope {
 	)
 	for f := range a.fields(item) {
 		switch {
-		case f.isBytes(fieldMessageData):
-			data = f.bytes
-		case f.isVarint(fieldTypeID):
-			typeID = f.varint
-		case f.isVarint(fieldTarget):
-			target = f.varint
-		case f.isVarint(fieldSerializerID):
-			serializer = f.varint
+		case f.IsBytes(fieldMessageData):
+			data = f.Bytes
+		case f.IsVarint(fieldTypeID):
+			typeID = f.Varint
+		case f.IsVarint(fieldTarget):
+			target = f.Varint
+		case f.IsVarint(fieldSerializerID):
+			serializer = f.Varint
 		}
 	}
 	isOurs := holdsAt(a.isEnvelope, typeID) && holdsAt(a.isShell, target) && serializer == 0
 	if !isOurs || a.err != nil {
 		return nil
 	}
-	env := &process.Envelope{}
-	if proto.Unmarshal(data, env) != nil {
+	env, err := decodeEnvelope(data)
+	if err != nil {
 		return nil
 	}
 	hasSender := isName(env.GetFrom()) && env.GetFromIncarnation() != 0
@@ -118,60 +125,41 @@ func (a *arrival) envelopeIn(item []byte) *process.Envelope {
 	return env
 }
 
+// decodeEnvelope leaves a run of frames where it is, since nobody keeps those. Any other body is copied.
+func decodeEnvelope(data []byte) (env *process.Envelope, err error) {
+	var last fields.Field
+	lastAt := 0
+	for rest := data; len(rest) > 0 && err == nil; {
+		lastAt = len(data) - len(rest)
+		rest, err = last.Read(rest)
+	}
+	env = &process.Envelope{}
+	if err != nil || !last.IsBytes(fieldBody) {
+		return env, proto.Unmarshal(data, env)
+	}
+	err = proto.Unmarshal(data[:lastAt], env)
+	if env.Body = last.Bytes; env.GetKind() != kindFrames {
+		env.Body = bytes.Clone(last.Bytes)
+	}
+	return env, err
+}
+
 func holdsAt(all []bool, i uint64) bool { return i < uint64(len(all)) && all[i] }
 
 func isName(s string) bool { return s != "" && len(s) <= maxName }
 
-// A field is one of an encoded message. It has the value of a varint or of bytes, and no other.
-type field struct {
-	number protowire.Number
-	kind   protowire.Type
-	varint uint64
-	bytes  []byte
-}
-
-func (f field) isBytes(n protowire.Number) bool {
-	return f.number == n && f.kind == protowire.BytesType
-}
-
-func (f field) isVarint(n protowire.Number) bool {
-	return f.number == n && f.kind == protowire.VarintType
-}
-
 // fields yields the fields of a message, until a.err is set.
-func (a *arrival) fields(data []byte) iter.Seq[field] {
-	return func(yield func(field) bool) {
+func (a *arrival) fields(data []byte) iter.Seq[fields.Field] {
+	return func(yield func(fields.Field) bool) {
 		for len(data) > 0 && a.err == nil {
-			var f field
-			if f, data = a.nextField(data); a.err != nil || !yield(f) {
+			if a.fieldsLeft--; a.fieldsLeft < 0 {
+				a.err = errFields
+				return
+			}
+			var f fields.Field
+			if data, a.err = f.Read(data); a.err != nil || !yield(f) {
 				return
 			}
 		}
 	}
-}
-
-func (a *arrival) nextField(data []byte) (f field, rest []byte) {
-	if a.fieldsLeft == 0 {
-		a.err = errFields
-		return f, nil
-	}
-	a.fieldsLeft--
-	var n int
-	f.number, f.kind, n = protowire.ConsumeTag(data)
-	if n >= 0 {
-		data = data[n:]
-		switch f.kind {
-		case protowire.VarintType:
-			f.varint, n = protowire.ConsumeVarint(data)
-		case protowire.BytesType:
-			f.bytes, n = protowire.ConsumeBytes(data)
-		default:
-			n = protowire.ConsumeFieldValue(f.number, f.kind, data)
-		}
-	}
-	if n < 0 {
-		a.err = protowire.ParseError(n)
-		return f, nil
-	}
-	return f, data[n:]
 }

@@ -62,7 +62,9 @@ func FuzzArrival(f *testing.F) {
 		if err := got.decode(canonical); err != nil {
 			t.Fatal(err)
 		}
-		clear(canonical)
+		if !slices.ContainsFunc(got.envelopes, func(e *process.Envelope) bool { return e.GetKind() == kindFrames }) {
+			clear(canonical)
+		}
 		want, foreign := sift(m)
 		same := slices.EqualFunc(got.envelopes, want, func(a, b *process.Envelope) bool { return proto.Equal(a, b) })
 		if !same || got.foreign != foreign {

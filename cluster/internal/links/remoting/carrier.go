@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -34,19 +35,19 @@ func tooLarge(address string, size int) error {
 }
 
 // CarryLean implements process.LeanCarrier.
-func (c carrier) CarryLean(address string, head, body []byte) error {
-	if c.r.demand == nil {
-		return c.r.carryLean(address, head, body)
+func (c carrier) CarryLean(address string, flow quota.Flow, head, body []byte) error {
+	if c.r.demand == nil || c.r.stopped.Load() {
+		return c.r.carryLean(address, flow, head, body)
 	}
-	return c.r.demand.IfLinked(address, func() error { return c.r.carryLean(address, head, body) })
+	return c.r.demand.IfLinked(address, func() error { return c.r.carryLean(address, flow, head, body) })
 }
 
 // carry uses an existing link. A member has one address at a time: that of its admitted link.
 func (r *Remoting) carry(address string, frame []byte) error {
-	return r.carryLean(address, nil, frame)
+	return r.carryLean(address, quota.Flow{}, nil, frame)
 }
 
-func (r *Remoting) carryLean(address string, head, body []byte) error {
+func (r *Remoting) carryLean(address string, flow quota.Flow, head, body []byte) error {
 	to := r.admitted.Load().byAddress[address]
 	switch size := len(head) + len(body); {
 	case to == nil:
@@ -60,7 +61,7 @@ func (r *Remoting) carryLean(address string, head, body []byte) error {
 	if w == nil {
 		return ErrNoLink
 	}
-	return w.queued(w.box.pushFrame(r, to.incarnation, head, body))
+	return w.queued(w.box.pushFrame(r, to.incarnation, flow, head, body))
 }
 
 // connect lets the actors here and those of the peers reach each other.

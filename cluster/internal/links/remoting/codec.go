@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 )
 
 // maxFields bounds the fields of one message. Ours have two for each of at most 128 envelopes, and a few more. An empty
@@ -26,21 +28,33 @@ func newCodec() boundedCodec { return boundedCodec{encoding.GetCodecV2("proto")}
 // Marshal encodes v. A batch is encoded already, and gRPC gives its buffer back.
 func (c boundedCodec) Marshal(v any) (mem.BufferSlice, error) {
 	if b, is := v.(*batch); is {
-		return mem.BufferSlice{mem.NewBuffer(b.data, &batchBuffers)}, nil
+		return mem.BufferSlice{mem.NewBuffer(b.data, lender{})}, nil
 	}
 	return c.CodecV2.Marshal(v)
 }
 
-// arrivalBuffers has sizes between 32 KiB and 1 MiB, which the default pool lacks. A pool clears a whole buffer for each use.
-var arrivalBuffers = mem.NewTieredBufferPool(4<<10, 16<<10, 32<<10, 64<<10, 128<<10, 256<<10, 512<<10, 1<<20)
+// A lender is package buffers as a mem.BufferPool.
+type lender struct{}
+
+// Get implements mem.BufferPool.
+func (lender) Get(length int) *[]byte {
+	buf := buffers.Get(length)
+	*buf = (*buf)[:length]
+	return buf
+}
+
+// Put implements mem.BufferPool.
+func (lender) Put(buf *[]byte) { buffers.Put(buf) }
 
 // Unmarshal decodes data into v.
 func (boundedCodec) Unmarshal(data mem.BufferSlice, v any) error {
-	buf := data.MaterializeToBuffer(arrivalBuffers)
-	defer buf.Free()
+	buf := data.MaterializeToBuffer(lender{})
 	if a, is := v.(*arrival); is {
-		return a.decode(buf.ReadOnlyData())
+		err := a.decode(buf.ReadOnlyData())
+		a.held = buf
+		return err
 	}
+	defer buf.Free()
 	m, is := v.(proto.Message)
 	if !is {
 		return fmt.Errorf("remoting: %T is no protobuf message", v)

@@ -7,6 +7,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/behaviours/plumbing/buffers"
+	"github.com/gendac/gendac/behaviours/plumbing/fields"
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/links/remoting/internal/wire"
 )
@@ -15,6 +18,8 @@ const (
 	batchBytes  = 4 << 20 // a batch is sent when it has this many, or batchLength envelopes
 	batchLength = 128
 	runBytes    = 64 << 10 // of the frames in one envelope, unless it has only one
+	aroundBody  = 1 << 10  // what a new batch usually has beside its first body
+	minBuffer   = 4 << 10  // gRPC gives no buffer of 1 KiB or less back
 )
 
 // Field numbers of what an outbox writes by hand.
@@ -32,17 +37,17 @@ type outbox struct {
 
 	mu      sync.Mutex
 	batches []*batch
-	queued  int // bytes of bodies in batches
+	load    quota.Load // of the bodies in batches
 }
 
 // A batch is an encoded wire.RemoteMessage that grows at its end.
 type batch struct {
-	data      *[]byte // from batchBuffers
+	data      *[]byte // from package buffers
 	envelopes int
-	messages  int  // envelopes, but each frame of a run counts
-	bytes     int  // of their bodies
-	sealed    bool // it takes no further envelope
-	run       run  // the last envelope, if that takes further frames
+	messages  int        // envelopes, but each frame of a run counts
+	load      quota.Load // of their bodies
+	sealed    bool       // it takes no further envelope
+	run       run        // the last envelope, if that takes further frames
 }
 
 // A run is an envelope of kindFrames. Its body is frames of package process, each after its length as a varint.
@@ -63,32 +68,33 @@ func (o *outbox) push(env *process.Envelope, most int) error {
 	size := proto.Size(env)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.queued+size > most {
+	if o.load.Shared()+size > most {
 		return ErrBacklog
 	}
 	b := o.roomFor(size)
-	data, outer := openField(slices.Grow(*b.data, size+2*openBytes), fieldEnvelopes)
-	data, inner := openField(data, fieldMessageData)
+	b.grow(size)
+	data, outer := fields.Open(*b.data, fieldEnvelopes)
+	data, inner := fields.Open(data, fieldMessageData)
 	data, err := proto.MarshalOptions{}.MarshalAppend(data, env)
 	if err != nil {
 		return err // a name that is not UTF-8
 	}
-	closeFields(data, outer, inner)
+	fields.Close(data, 0, outer, inner)
 	*b.data, b.run = data, run{}
 	b.envelopes++
 	// The peer reads little of a connection before it has handled the word that admits it, so a word ends its batch.
 	b.sealed = reserved(env.GetKind())
-	o.count(b, size)
+	o.count(b, quota.Flow{}, size)
 	return nil
 }
 
 // pushFrame queues the frame of head and body for an incarnation. It joins the last envelope if that is a run with room. Otherwise it
 // begins a run in the envelope that r makes.
-func (o *outbox) pushFrame(r *Remoting, to uint64, head, body []byte) error {
+func (o *outbox) pushFrame(r *Remoting, to uint64, flow quota.Flow, head, body []byte) error {
 	size := len(head) + len(body)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.queued+size > maxQueued {
+	if !o.load.HasRoom(flow, size, r.budget) {
 		return ErrBacklog
 	}
 	b := o.last()
@@ -98,31 +104,34 @@ func (o *outbox) pushFrame(r *Remoting, to uint64, head, body []byte) error {
 			return err
 		}
 	}
+	b.grow(size)
 	data := protowire.AppendVarint(*b.data, uint64(size))
 	data = append(append(data, head...), body...)
-	closeFields(data, b.run.starts[:]...)
+	fields.Close(data, 0, b.run.starts[:]...)
 	*b.data = data
-	o.count(b, size)
+	o.count(b, flow, size)
 	return nil
 }
 
 func (b *batch) beginRun(env *process.Envelope) error {
-	data, outer := openField(*b.data, fieldEnvelopes)
-	data, inner := openField(data, fieldMessageData)
+	data, outer := fields.Open(*b.data, fieldEnvelopes)
+	data, inner := fields.Open(data, fieldMessageData)
 	data, err := proto.MarshalOptions{}.MarshalAppend(data, env)
 	if err != nil {
 		return err
 	}
-	data, body := openField(data, fieldBody)
+	data, body := fields.Open(data, fieldBody)
 	*b.data, b.run = data, run{env.GetToIncarnation(), [...]int{outer, inner, body}}
 	b.envelopes++
 	return nil
 }
 
-func (o *outbox) count(b *batch, size int) {
+// grow makes room for a body and for what is written around it.
+func (b *batch) grow(size int) { b.data = buffers.Grow(b.data, size+2*fields.OpenBytes) }
+
+func (o *outbox) count(b *batch, flow quota.Flow, size int) {
 	b.messages++
-	b.bytes += size
-	o.queued += size
+	o.load.Add(&b.load, flow, size)
 }
 
 func (o *outbox) last() *batch {
@@ -138,8 +147,8 @@ func (o *outbox) roomFor(size int) *batch {
 	if b != nil && !b.sealed && b.envelopes < batchLength && len(*b.data)+size <= batchBytes {
 		return b
 	}
-	b = &batch{data: batchBuffers.Get(0)}
-	*b.data, _ = openField(*b.data, fieldBatch)
+	b = &batch{data: buffers.Get(max(minBuffer, size+aroundBody))}
+	*b.data, _ = fields.Open(*b.data, fieldBatch)
 	*b.data = append(*b.data, o.prefix...)
 	o.batches = append(o.batches, b)
 	return b
@@ -152,9 +161,9 @@ func (o *outbox) take() *batch {
 	for len(o.batches) > 0 {
 		b := o.batches[0]
 		o.batches = slices.Delete(o.batches, 0, 1)
-		o.queued -= b.bytes
+		o.load.Remove(&b.load)
 		if b.envelopes > 0 { // the only one may have failed to encode
-			closeFields(*b.data, openBytes)
+			fields.Close(*b.data, 0, fields.OpenBytes)
 			return b
 		}
 	}
@@ -166,50 +175,6 @@ func (b *batch) pad(size int) {
 	if missing := size - len(*b.data); missing > 0 {
 		data := protowire.AppendVarint(protowire.AppendTag(*b.data, fieldPadding, protowire.BytesType), uint64(missing))
 		*b.data = append(data, make([]byte, missing)...)
-		closeFields(*b.data, openBytes)
-	}
-}
-
-// openBytes is what openField appends: a tag, and a length that is padded to four bytes, as protobuf allows.
-const openBytes = 5
-
-// openField begins a field whose length is not known yet, and returns where its contents start.
-func openField(data []byte, field protowire.Number) (_ []byte, start int) {
-	data = append(protowire.AppendTag(data, field, protowire.BytesType), 0, 0, 0, 0)
-	return data, len(data)
-}
-
-// closeFields makes the fields whose contents begin at starts reach to the end of data.
-func closeFields(data []byte, starts ...int) {
-	for _, start := range starts {
-		n := len(data) - start
-		data[start-4], data[start-3], data[start-2], data[start-1] = byte(n)|0x80, byte(n>>7)|0x80, byte(n>>14)|0x80, byte(n>>21)
-	}
-}
-
-const (
-	minBuffer = 4 << 10   // gRPC gives no buffer of 1 KiB or less back
-	maxBuffer = 256 << 10 // a larger one is not kept
-)
-
-// A bufferPool is a mem.BufferPool that does not clear its buffers.
-type bufferPool struct{ idle sync.Pool }
-
-var batchBuffers bufferPool
-
-// Get implements mem.BufferPool.
-func (p *bufferPool) Get(length int) *[]byte {
-	if buf, ok := p.idle.Get().(*[]byte); ok && cap(*buf) >= length {
-		*buf = (*buf)[:length]
-		return buf
-	}
-	buf := make([]byte, length, max(length, minBuffer))
-	return &buf
-}
-
-// Put implements mem.BufferPool.
-func (p *bufferPool) Put(buf *[]byte) {
-	if cap(*buf) <= maxBuffer {
-		p.idle.Put(buf)
+		fields.Close(*b.data, 0, fields.OpenBytes)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"pgregory.net/rapid"
 
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/links/remoting/internal/wire"
 )
@@ -36,7 +37,7 @@ func TestBatchesDecodeToWhatWasQueued(t *testing.T) {
 			}
 			var err error
 			if m.kind == kindFrames {
-				err = box.pushFrame(r, m.to, m.body[:size/2], m.body[size/2:])
+				err = box.pushFrame(r, m.to, quota.Flow{}, m.body[:size/2], m.body[size/2:])
 			} else {
 				err = box.push(r.envelope(m.kind, m.to, m.body), maxQueued)
 			}
@@ -75,20 +76,21 @@ func TestBatchesDecodeToWhatWasQueued(t *testing.T) {
 			}
 		}
 		same := func(a, b message) bool { return a.kind == b.kind && a.to == b.to && bytes.Equal(a.body, b.body) }
-		if !slices.EqualFunc(got, want, same) || box.queued != 0 {
-			t.Fatalf("%d messages of %d, or other ones; %d bytes still count", len(got), len(want), box.queued)
+		if !slices.EqualFunc(got, want, same) || box.load.Bytes() != 0 {
+			t.Fatalf("%d messages of %d, or other ones; %d bytes still count", len(got), len(want), box.load.Bytes())
 		}
 	})
 }
 
 func TestFramesAreBoundedAsEnvelopesAre(t *testing.T) {
 	r := &Remoting{cfg: Config{Name: "a", Incarnation: 7}}
-	box := outbox{queued: maxQueued - 10}
-	if err := box.pushFrame(r, 1, make([]byte, 5), make([]byte, 6)); !errors.Is(err, ErrBacklog) {
+	var box outbox
+	box.load.Add(&quota.Load{}, quota.Flow{Kind: quota.Calls}, maxQueued-10)
+	if err := box.pushFrame(r, 1, quota.Flow{}, make([]byte, 5), make([]byte, 6)); !errors.Is(err, ErrBacklog) {
 		t.Errorf("beyond the backlog: %v", err)
 	}
 	a, b := pair(t)
-	if err := (carrier{a.Remoting}).CarryLean(b.Addr(), []byte{1}, make([]byte, MaxBody)); !errors.Is(err, ErrTooLarge) {
+	if err := (carrier{a.Remoting}).CarryLean(b.Addr(), quota.Flow{}, []byte{1}, make([]byte, MaxBody)); !errors.Is(err, ErrTooLarge) {
 		t.Errorf("beyond MaxBody: %v", err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/grpc"
 
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/links/demand"
 	"github.com/gendac/gendac/cluster/internal/links/descriptors"
@@ -36,8 +37,8 @@ var (
 	ErrNoLink = errors.New("remoting: no link")
 	// ErrTooLarge is returned by Send for a body over MaxBody.
 	ErrTooLarge = errors.New("remoting: body too large")
-	// ErrBacklog is returned by Send while 64 MiB wait for a peer that takes them too slowly.
-	ErrBacklog = errors.New("remoting: peer takes messages too slowly")
+	// ErrBacklog is returned by Send while quota.LinkBytes wait for a peer.
+	ErrBacklog = fmt.Errorf("remoting: %w", quota.ErrLinkFull)
 	// ErrPortLost is what Err wraps when this member's port does not listen any more although nobody called Stop.
 	ErrPortLost = errors.New("remoting: the port does not listen any more")
 	// ErrTwice is returned by Start for an actor system in which another member lives.
@@ -129,6 +130,7 @@ type Remoting struct {
 	log    *slog.Logger
 	ring   *keyring.Ring
 	system *actor.ActorSystem
+	budget *quota.Budget
 	server *grpc.Server
 	pid    *actor.PID
 
@@ -179,7 +181,7 @@ func Start(system *actor.ActorSystem, cfg Config) (*Remoting, error) {
 		cfg.Advertise = listener.Addr().String()
 	}
 	r := &Remoting{
-		cfg: cfg, log: cfg.Logger, ring: ring, system: system, handlers: map[string]func(model.Member, []byte){},
+		cfg: cfg, log: cfg.Logger, ring: ring, system: system, budget: process.QuotaOf(system), handlers: map[string]func(model.Member, []byte){},
 		answers: map[string]AnswerFunc{}, forApplicants: map[string]bool{},
 		asked:  make(chan struct{}, maxQuestions),
 		onLink: func(LinkEvent) {}, gate: make(chan struct{}), lost: make(chan struct{}),

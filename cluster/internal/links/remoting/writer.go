@@ -12,13 +12,14 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/cluster/internal/links/remoting/internal/wire"
 )
 
 const (
-	connectTimeout = time.Second // for the peer's host to accept; the peer itself has handshakeTimeout to answer
-	maxQueued      = 64 << 20    // bytes that wait for one peer
+	connectTimeout = time.Second     // for the peer's host to accept; the peer itself has handshakeTimeout to answer
+	maxQueued      = quota.LinkBytes // bytes that wait for one peer
 	unbounded      = math.MaxInt
 
 	maxGreeted  = 256              // connections to peers that no link is up with; fewer if the process may have few descriptors
@@ -222,7 +223,7 @@ func (w *writer) converse(conn *grpc.ClientConn) {
 		}
 		for b := w.box.take(); b != nil; b = w.box.take() {
 			pace.sent(b.messages)
-			if !w.control && bulk.add(b.bytes) {
+			if !w.control && bulk.add(b.load.Bytes()) {
 				w.all.controlWriter(w.to)
 			}
 			if isUrgent && w.all.congestion.present() {
