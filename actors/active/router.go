@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -18,18 +17,8 @@ import (
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// These say how many messages a router keeps. Further ones become dead letters. Their bytes count against the member's quota.Budget.
-const (
-	maxWaiting       = 1024    // while nobody is active
-	maxWaitingInMove = 1 << 16 // during a move or a failover, until the door of the next activation is open, and while the link is full
-)
-
-func capacity(awaitsDoor bool) int {
-	if awaitsDoor {
-		return maxWaitingInMove
-	}
-	return maxWaiting
-}
+// maxWaiting is how many messages a router keeps while no member is chosen. Otherwise only the member's quota.Budget limits them.
+const maxWaiting = 1024
 
 // Routers are those of one member. The zero value has none yet.
 type Routers struct {
@@ -54,8 +43,8 @@ func (all *Routers) Close() {
 // same PID. It ends with the member: Stop and Poison do nothing to it or to the instance, and their futures time out.
 //
 // However a role ends, the messages that no user code has seen reach the next instance, each sender's in their order. Only those that were
-// on a member, or on the link to it, when it died or went silent are lost. During a move, a restart or a failover, up to 65,536 messages wait,
-// each for up to 100 s. While no member is chosen, as after a halt, 1,024 wait for process.DefaultTimeout. What does not arrive becomes a dead
+// on a member, or on the link to it, when it died or went silent are lost. During a move, a restart or a failover, and while the link is full,
+// messages wait for up to 100 s. While no member is chosen, as after a halt, 1,024 wait for process.DefaultTimeout. What does not arrive becomes a dead
 // letter. A call that gets process.ErrNoProc was not handled, and may be repeated.
 //
 // What waits in a router, or for the instance, also has a limit in bytes, which follows from the member's memory. Beyond it a call gets
@@ -115,7 +104,6 @@ type router struct {
 	move        move
 	unconfirmed location // where messages have gone over a link that no confirm has asked about yet
 	doubted     location // the latest location of which confirm has warned
-	isLinkFull  bool     // the link has refused the latest message, which therefore waits
 	hasWarned   bool     // a drop has been logged since the router last passed a message on
 }
 
@@ -157,29 +145,29 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		return
 	}
 	at, _ := r.target.locate()
-	room := capacity(r.target.isPlaced() || r.move.isUnderWay())
-	if isFull := len(r.waiting) >= room || !r.account.HasRoom(); isFull && at != r.absent { // no room to wait for the knocks, so assume that the door is open
+	isCrowded := func() bool { return len(r.waiting) >= maxWaiting && !r.target.isPlaced() && !r.move.isUnderWay() }
+	if isFull := isCrowded() || !r.account.HasRoom(); isFull && at != r.absent { // no room to wait for the knocks, so assume that the door is open
 		r.open, r.mayReturn = at, r.mayReturn && at == r.at
 		if r.flush() && r.pass(next) {
 			return
 		}
 	}
-	switch isCrowded := len(r.waiting) >= room; {
-	case r.over, isCrowded && !r.isLinkFull:
+	switch {
+	case r.over, isCrowded():
 		r.giveUp(envelope)
-	case isCrowded, !r.account.HasRoom():
+	case !r.account.HasRoom():
 		r.overflow(envelope)
 	default:
 		next.since = time.Now()
-		r.keep(len(r.waiting), next)
+		r.keep(next)
 	}
 }
 
-// keep puts a message at a place among those that wait. It is called with mu held.
-func (r *router) keep(place int, w waiting) {
+// keep puts a message behind those that wait. It is called with mu held.
+func (r *router) keep(w waiting) {
 	w.size = doors.SizeOf(w.envelope)
 	r.account.Charge(w.size)
-	r.waiting = slices.Insert(r.waiting, place, w)
+	r.waiting = append(r.waiting, w)
 	r.beginDrain()
 }
 
@@ -352,7 +340,6 @@ func (r *router) end() {
 // pass sends a message to the present activation, and says whether there is one with an open door. It is called with mu held.
 func (r *router) pass(next waiting) bool {
 	envelope := next.envelope
-	r.isLinkFull = false
 	at, ok := r.target.locate()
 	if !ok {
 		return false
@@ -392,7 +379,7 @@ func (r *router) pass(next waiting) bool {
 	if r.vacant != 0 {                        // a door that has opened again sends all back until it sees a number for the second time
 		next.number = min(next.number, r.vacant)
 	}
-	if r.isLinkFull = !r.send(proc, next); r.isLinkFull {
+	if !r.send(proc, next) {
 		return false
 	}
 	if isFuture && !next.isBack {

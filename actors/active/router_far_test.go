@@ -84,8 +84,7 @@ func TestARouterPassesOnABurstThatItCouldNotKeep(t *testing.T) {
 }
 
 func TestARouterKeepsABurstForAMemberThatHasNotBegunToStart(t *testing.T) {
-	const room = 1 << 16
-	for sent, want := range map[int]int{1025: 1025, room + 10: room} {
+	for _, sent := range []int{1025, 70_000} {
 		across(t, func(c *cluster, send func(from, to int), start func(uint64), got *[]int) {
 			c.choose(&activation{epoch: 1})
 			send(0, 1)
@@ -94,16 +93,17 @@ func TestARouterKeepsABurstForAMemberThatHasNotBegunToStart(t *testing.T) {
 			actorstest.Sleep(time.Second)
 			start(1)
 			actorstest.Sleep(time.Second)
-			if len(*got) != want || !slices.IsSorted(*got) {
-				t.Errorf("%d of %d arrived, want %d; in order: %v", len(*got), sent, want, slices.IsSorted(*got))
+			if len(*got) != sent || !slices.IsSorted(*got) {
+				t.Errorf("%d of %d arrived; in order: %v", len(*got), sent, slices.IsSorted(*got))
 			}
 		})
 	}
 }
 
 func TestARouterPassesOnMoreThanItCanKeepBeforeItsKnockIsAnswered(t *testing.T) {
-	const sent = 1<<16 + 10
+	const sent = 5000
 	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		process.QuotaOf(here).SetLimit(1 << 20)
 		there, unlink := linkedTo(here, time.Millisecond)
 		defer unlink()
 		c, routers := &cluster{system: there, next: make(chan struct{})}, &active.Routers{}

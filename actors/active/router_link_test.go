@@ -29,8 +29,9 @@ func (l narrowLink) CarryLean(address string, flow quota.Flow, head, body []byte
 }
 
 func TestARouterKeepsWhatAFullLinkRefuses(t *testing.T) {
-	for sent, kept := range map[int]int{1000: 1000, 1<<16 + 10: 1 << 16} {
+	for sent, fits := range map[int]bool{2000: true, 5000: false} {
 		actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+			process.QuotaOf(here).SetLimit(1 << 20)
 			there := actorstest.System()
 			here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
 			out, back := narrowLink{make(link, 1<<17), new(atomic.Bool)}, narrowLink{make(link, 4096), new(atomic.Bool)}
@@ -51,7 +52,7 @@ func TestARouterKeepsWhatAFullLinkRefuses(t *testing.T) {
 			actorstest.Sleep(10 * time.Second)
 			out.isFull.Store(false)
 			actorstest.Sleep(time.Second)
-			if refused := process.QuotaOf(here).Refused(); len(got) != kept || !slices.IsSorted(got) || int(refused) != sent-kept {
+			if refused := process.QuotaOf(here).Refused(); (len(got) == sent) != fits || !slices.IsSorted(got) || int(refused) != sent-len(got) {
 				t.Errorf("of %d messages, %d have arrived and %d count as refused; in order: %v", sent, len(got), refused, slices.IsSorted(got))
 			}
 			c.now.leave()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -94,8 +95,9 @@ func (r *router) takeBack(msg returned) {
 
 // requeue puts what has come back among the messages that wait. It is called with mu held.
 func (r *router) requeue() {
+	ordered, oldest := len(r.waiting), uint64(math.MaxUint64)
 	for _, msg := range r.box.take() {
-		if r.over || msg.epoch != r.at.epoch || len(r.waiting) >= maxWaitingInMove {
+		if r.over || msg.epoch != r.at.epoch {
 			r.giveUp(msg.envelope)
 			continue
 		}
@@ -105,8 +107,12 @@ func (r *router) requeue() {
 			r.overflow(msg.envelope)
 			continue
 		}
-		place, _ := slices.BinarySearchFunc(r.waiting, msg.number, func(w waiting, number uint64) int { return cmp.Compare(w.number, number) })
-		r.keep(place, msg.waiting)
+		r.keep(msg.waiting)
+		oldest = min(oldest, msg.number)
+	}
+	if len(r.waiting) > ordered {
+		place, _ := slices.BinarySearchFunc(r.waiting[:ordered], oldest, func(w waiting, number uint64) int { return cmp.Compare(w.number, number) })
+		slices.SortStableFunc(r.waiting[place:], func(a, b waiting) int { return cmp.Compare(a.number, b.number) })
 	}
 }
 
