@@ -222,7 +222,11 @@ func TestTheGuidesSpecificationsAreRight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := fences(string(text), "yaml")
+	daemon, err := os.ReadFile("../../docs/services/daemon.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := fences(string(text)+string(daemon), "yaml")
 	if len(blocks) != 2 {
 		t.Fatalf("%d specifications, want 2", len(blocks))
 	}

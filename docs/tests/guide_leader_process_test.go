@@ -17,7 +17,7 @@ func TestTheLockServersOfTheGuideRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := goBlock.FindAllStringSubmatch(readFile(t, "behaviours/guide-leader.md"), -1)
+	blocks := goBlock.FindAllStringSubmatch(readFile(t, "behaviours/guide-leader.md")+readFile(t, "behaviours/leader-callbacks.md"), -1)
 	example := readFile(t, "../examples/locks/main.go")
 	if !strings.Contains(example, blocks[0][1]) || strings.Count(example, "\n") > 40 {
 		t.Error("the first program is not examples/locks, or that has over 40 lines")

@@ -26,7 +26,7 @@ http {
 func newGuideSegment(t *testing.T) *segment {
 	t.Helper()
 	rig.Tool(t, "/usr/sbin/nginx", "nginx")
-	const guide = "../../../docs/applications/guide-cluster.md"
+	const guide = "../../../docs/services/daemon.md"
 	daemon := rig.Find(t, guide, "(?s)(applications:\n  nginx:.*?)```")
 	timing := rig.Find(t, guide, "(?s)applications:\n  nginx:.*?```.*?`(timing: .*?)`")
 	here := strings.NewReplacer(`10.0.0.7/"`, `10.77.0.7:8080/"`, "10.0.0.7", "10.77.0.7", "nginx, -g", "nginx, -p, ., -c, nginx.conf, -g")

@@ -276,7 +276,7 @@ func TestTheVocabularyIsComplete(t *testing.T) {
 }
 
 func TestTheManualListsTheIntendedDifferences(t *testing.T) {
-	_, section, _ := strings.Cut(string(must(os.ReadFile("../../../docs/start/from-protoactor.md"))), "## What differs for a plain actor")
+	_, section, _ := strings.Cut(string(must(os.ReadFile("../../../docs/reference/plain-actors.md"))), "## What differs for a plain actor")
 	var listed []difference
 	for _, row := range regexp.MustCompile(`(?m)^\| \*\*(.*?)\*\* \|`).FindAllStringSubmatch(section, -1) {
 		listed = append(listed, difference(row[1]))
