@@ -24,7 +24,7 @@ func (d *Dict) Combine(ctx context.Context, conditions []Cond, operations []Op) 
 	if p.err != nil {
 		return TxnResult{}, p.err
 	}
-	end := deadline(ctx)
+	end := d.deadline(ctx)
 	s, combinable := d.shareOf(ctx, end, p.txn)
 	if !combinable {
 		return d.alone(ctx, end, p.txn)
@@ -266,7 +266,7 @@ func (all *combined) send(ctx context.Context) {
 	if len(shares) == 0 {
 		return
 	}
-	done, err := (&Dict{dictionary: shares[0].dict.dictionary}).alone(ctx, deadline(ctx), o)
+	done, err := (&Dict{dictionary: shares[0].dict.dictionary}).alone(ctx, shares[0].dict.deadline(ctx), o)
 	for _, s := range shares {
 		if errors.Is(err, genleader.ErrUncertain) {
 			s.err = err

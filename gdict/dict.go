@@ -14,7 +14,7 @@ import (
 	"github.com/gendac/gendac/gdict/plumbing/entitydata"
 )
 
-// DefaultTimeout is how long a write waits when its context has no deadline.
+// DefaultTimeout is how long a write waits when its context has no deadline. A long timing lengthens it, as it does process.DefaultTimeout.
 const DefaultTimeout = 5 * time.Second
 
 // A Caller brings a request to the leader and its reply back; *genleader.Group is one.

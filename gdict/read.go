@@ -134,7 +134,7 @@ func (d *Dict) Read(ctx context.Context, level Level) (View, error) {
 	}
 	if _, has := ctx.Deadline(); !has {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, DefaultTimeout)
+		ctx, cancel = context.WithDeadline(ctx, d.deadline(ctx))
 		defer cancel()
 	}
 	switch level.kind {
@@ -168,12 +168,12 @@ func (d *Dict) reader() (Reader, error) {
 
 // waitApplied waits until this member has applied the log up to index.
 func (d *Dict) waitApplied(ctx context.Context, group Reader, index uint64) error {
-	if err := inTime(ctx, deadline(ctx)); err != nil {
+	if err := inTime(ctx, d.deadline(ctx)); err != nil {
 		return err
 	}
 	err := group.WaitApplied(ctx, index)
 	if errors.Is(err, genleader.ErrBehind) {
-		return &behindError{have: d.View().Rev(), ended: endedBy(ctx, deadline(ctx)), err: err}
+		return &behindError{have: d.View().Rev(), ended: endedBy(ctx, d.deadline(ctx)), err: err}
 	}
 	return err
 }
@@ -193,7 +193,7 @@ func (e *behindError) Unwrap() error { return e.err }
 
 // waitForLeader waits until this member has what the leader had at some moment after the call.
 func (d *Dict) waitForLeader(ctx context.Context, group Reader) error {
-	if err := inTime(ctx, deadline(ctx)); err != nil {
+	if err := inTime(ctx, d.deadline(ctx)); err != nil {
 		return err
 	}
 	index, err := group.ReadIndex(ctx)

@@ -89,7 +89,7 @@ func (d *Dict) relay(ctx context.Context, r relayed) ([]byte, error) {
 	if caller == nil {
 		return nil, ErrNotAttached
 	}
-	return (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: deadline(ctx)}, r.bytes)
+	return (*caller).LeaderCallWithin(ctx, genleader.Bounds{Until: d.deadline(ctx)}, r.bytes)
 }
 
 // viewOf is a view that has these entries and no others, for programs that were sent a part of a dictionary. All of them

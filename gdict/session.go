@@ -193,10 +193,22 @@ func endedBy(ctx context.Context, end time.Time) error {
 	return nil
 }
 
-// deadline is until when a write may take: as long as ctx says, or DefaultTimeout.
-func deadline(ctx context.Context) time.Time {
+// deadline is until when a write may take: as long as ctx says, or the default timeout.
+func (d *Dict) deadline(ctx context.Context) time.Time {
+	var caller Caller
+	if attached := d.caller.Load(); attached != nil {
+		caller = *attached
+	}
+	return deadlineAt(ctx, caller)
+}
+
+// deadlineAt is Dict.deadline for a caller, which may be nil.
+func deadlineAt(ctx context.Context, caller Caller) time.Time {
 	if end, bounded := ctx.Deadline(); bounded {
 		return end
+	}
+	if timed, knows := caller.(interface{ CallTimeout() time.Duration }); knows {
+		return time.Now().Add(timed.CallTimeout())
 	}
 	return time.Now().Add(DefaultTimeout)
 }
@@ -245,7 +257,7 @@ func (e *UncertainError) openItself() bool {
 // one. After that, Retry fails with an error that wraps ErrSessionExpired and ErrUncertain: this attempt did not do the
 // write, and an earlier one may have.
 func (e *UncertainError) Retry(ctx context.Context) (TxnResult, error) {
-	again, end := e.write, deadline(ctx)
+	again, end := e.write, deadlineAt(ctx, e.write.session.caller)
 	if err := inTime(ctx, end); err != nil {
 		return TxnResult{}, &UncertainError{write: again, err: err, cause: endedBy(ctx, end)}
 	}

@@ -83,7 +83,7 @@ func queryOf(key string) *wire.Query { return &wire.Query{From: []byte(key), To:
 
 // query asks until a server answers, or until the deadline.
 func (d *Dict) query(ctx context.Context, q *wire.Query) (*wire.Page, error) {
-	end, request := deadline(ctx), append([]byte{queryMark}, marshal(q)...)
+	end, request := d.deadline(ctx), append([]byte{queryMark}, marshal(q)...)
 	for pause := pauseBefore; ; pause = min(2*pause, maxPause) {
 		page, err := d.askServer(ctx, end, request)
 		switch {

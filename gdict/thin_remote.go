@@ -53,7 +53,7 @@ func (r *remote) Read(ctx context.Context, ranges ...entitydata.Range) ([]entity
 	if len(ranges) == 0 {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, DefaultTimeout)
+	ctx, cancel := context.WithDeadline(ctx, r.dict.deadline(context.WithoutCancel(ctx)))
 	defer cancel()
 	read := &remoteRead{ctx: ctx, ranges: ranges, done: make(chan struct{})}
 	r.enter(read)

@@ -187,7 +187,7 @@ func (d *Dict) txnIn(ctx context.Context, term uint64, clauses []Clause) (TxnRes
 	if p.err != nil {
 		return TxnResult{}, p.err
 	}
-	done, err := d.writeUntil(ctx, deadline(ctx), term, markEdit(p.txn, d.feed.layout, d.limits))
+	done, err := d.writeUntil(ctx, d.deadline(ctx), term, markEdit(p.txn, d.feed.layout, d.limits))
 	if err != nil {
 		return TxnResult{}, err
 	}

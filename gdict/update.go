@@ -61,7 +61,7 @@ func (d *Dict) update(ctx context.Context, o update) (Entry, error) {
 	if o.function.name == "" {
 		return Entry{}, &RefusedError{Problem: fmt.Sprintf("an update of key %s by no function; give one with a name, or a Call that With has made", quoted(string(o.key)))}
 	}
-	end := deadline(ctx)
+	end := d.deadline(ctx)
 	for most := time.Millisecond; ; most = min(2*most, 32*time.Millisecond) {
 		done, err := d.writeUntil(ctx, end, 0, o)
 		conflict := (*ConflictError)(nil)

@@ -82,7 +82,7 @@ func (d *Dict) CompareAndErase(ctx context.Context, key string, rev uint64) (uin
 
 // write carries out one operation, once, within the time that ctx has.
 func (d *Dict) write(ctx context.Context, o op) (result, error) {
-	return d.writeUntil(ctx, deadline(ctx), 0, o)
+	return d.writeUntil(ctx, d.deadline(ctx), 0, o)
 }
 
 // writeUntil writes until end. If term is not zero, the write is done only while this member leads in that term.

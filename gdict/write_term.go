@@ -14,13 +14,13 @@ func (d *Dict) InTerm(term uint64) TermWriter { return TermWriter{d, term} }
 
 // CompareAndStore is Dict.CompareAndStore in this term.
 func (w TermWriter) CompareAndStore(ctx context.Context, key string, rev uint64, value []byte) (uint64, error) {
-	done, err := w.dict.writeUntil(ctx, deadline(ctx), w.term, compareAndStore{key: []byte(key), rev: rev, value: value})
+	done, err := w.dict.writeUntil(ctx, w.dict.deadline(ctx), w.term, compareAndStore{key: []byte(key), rev: rev, value: value})
 	return done.rev, err
 }
 
 // Erase is Dict.Erase in this term.
 func (w TermWriter) Erase(ctx context.Context, key string) (rev uint64, err error) {
-	done, err := w.dict.writeUntil(ctx, deadline(ctx), w.term, erase{key: []byte(key)})
+	done, err := w.dict.writeUntil(ctx, w.dict.deadline(ctx), w.term, erase{key: []byte(key)})
 	return done.rev, err
 }
 

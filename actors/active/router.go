@@ -14,6 +14,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/plumbing/quota"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -305,7 +306,7 @@ func (r *router) flush() bool {
 // stops, starts or is about to be replaced.
 func (r *router) expiry(w waiting) time.Time {
 	idle := max(r.placedAt.Sub(w.since), r.move.seenAt.Sub(w.since), 0)
-	return w.since.Add(min(idle, doors.LongestMove) + process.DefaultTimeout)
+	return w.since.Add(min(idle, doors.LongestMove) + waits.Of(r.target.system).Call)
 }
 
 // isForsaken reports whether a request has come back or has waited for long, and its sender has given up.

@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/genleader"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -151,7 +152,7 @@ func Call[R any](ctx context.Context, t *Target, req any) (R, error) {
 	case t.atOnce:
 		return reply, t.nobody()
 	}
-	ctx, cancel := bounded(ctx, began)
+	ctx, cancel := t.bounded(ctx, began)
 	defer cancel()
 	for again := t.retries(); again.wait(ctx); {
 		if reply, err = attempt[R](ctx, t, req); !errors.Is(err, errElsewhere) {
@@ -272,11 +273,11 @@ func (t *Target) judge(pid *actor.PID, err error) error {
 	}
 }
 
-func bounded(ctx context.Context, began time.Time) (context.Context, context.CancelFunc) {
+func (t *Target) bounded(ctx context.Context, began time.Time) (context.Context, context.CancelFunc) {
 	if _, has := ctx.Deadline(); has {
 		return ctx, func() {}
 	}
-	return context.WithDeadline(ctx, began.Add(process.DefaultTimeout))
+	return context.WithDeadline(ctx, began.Add(waits.Of(t.system).Call))
 }
 
 // Send sends a message to the active instance, and does not wait. It fails with ErrNobody if nobody is active. Otherwise the message is on its

@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/plumbing/sched"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -196,7 +197,7 @@ func (i *instance) leave(c actor.Context, msg *leave) {
 		msg.drain(i.ctx)
 	}
 	if leaving.IsPatient || leaving.Tree() != nil {
-		defer i.timed("to stop").stop()
+		defer i.timed("to stop", departure.SlowAfter).stop()
 	}
 	done := stopped{Gen: msg.gen}
 	var err error
@@ -251,7 +252,7 @@ func (i *instance) deliver(c actor.Context, msg any, through *doors.Message) {
 		msg = call
 	}
 	if i.watch == nil && departure.Of(i.ctx).IsPatient {
-		defer i.timed("in one message").stop()
+		defer i.timed("in one message", waits.Of(i.ctx.System()).Hang).stop()
 	}
 	i.watch.ReceiveBegins()
 	defer i.watch.ReceiveEnded()

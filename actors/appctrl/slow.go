@@ -22,7 +22,7 @@ type stopwatch struct {
 }
 
 // timed starts the instance's stopwatch, which the caller has to stop.
-func (i *instance) timed(doing string) *stopwatch {
+func (i *instance) timed(doing string, slowAfter time.Duration) *stopwatch {
 	if i.stopwatch == nil {
 		i.stopwatch = &stopwatch{instance: i}
 	}
@@ -31,9 +31,9 @@ func (i *instance) timed(doing string) *stopwatch {
 	defer w.mu.Unlock()
 	w.role, w.doing = i.ctx, doing
 	if w.timer == nil {
-		w.timer = time.AfterFunc(departure.SlowAfter, w.ring)
+		w.timer = time.AfterFunc(slowAfter, w.ring)
 	} else {
-		w.timer.Reset(departure.SlowAfter)
+		w.timer.Reset(slowAfter)
 	}
 	return w
 }

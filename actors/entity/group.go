@@ -23,7 +23,7 @@ type router struct {
 	find    func(unit string) (*active.Target, error)
 	routes  atomic.Pointer[routes]
 	waiting atomic.Int32
-	system  atomic.Pointer[actor.ActorSystem] // of its targets; nil until an observer is looked for
+	system  atomic.Pointer[actor.ActorSystem] // of its targets; nil until systemFor has found one
 }
 
 // routes are the units of one version of the specification.

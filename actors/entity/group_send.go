@@ -10,6 +10,8 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
 
@@ -21,6 +23,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/wire"
 	"github.com/gendac/gendac/actors/plumbing/entityhost"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -146,7 +149,7 @@ func (s *sending) repeat(ctx context.Context) (r wire.LeanReply[[]byte], err err
 	now := time.Now()
 	deadline, has := ctx.Deadline()
 	if s.deadline = deadline; !has {
-		s.deadline = now.Add(process.DefaultTimeout)
+		s.deadline = now.Add(waits.Of(s.systemFor(s.request.Key)).Call)
 	}
 	r, again, err := s.attempt(ctx, now)
 	if !again {
@@ -286,6 +289,11 @@ func (g *Group) observer(key string) *entityhost.Observer {
 	if all == nil {
 		return nil
 	}
+	return (*all)[g.systemFor(key)]
+}
+
+// systemFor returns the actor system of the member from which the group is used; nil while that member does not know the unit of the key.
+func (g *Group) systemFor(key string) *actor.ActorSystem {
 	system := g.system.Load()
 	if system == nil {
 		target, _ := g.route(dictstore.Hash(key))
@@ -295,7 +303,7 @@ func (g *Group) observer(key string) *entityhost.Observer {
 		system = target.System()
 		g.system.Store(system)
 	}
-	return (*all)[system]
+	return system
 }
 
 // end reports all time as routing that the unit has not accounted for. If a unit has taken a call and does not say for how long, only the

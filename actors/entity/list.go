@@ -16,6 +16,7 @@ import (
 	"github.com/gendac/gendac/actors/entity/internal/ownership"
 	"github.com/gendac/gendac/actors/entity/internal/timing"
 	"github.com/gendac/gendac/actors/entity/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -220,7 +221,7 @@ func (g *Group) awaitSurvey(ctx context.Context, first uint64, q *wire.Survey) (
 	_, hasDeadline := ctx.Deadline()
 	for began := time.Now(); ; {
 		found, err := g.survey(ctx, first, q)
-		mayWait := hasDeadline || time.Since(began) < process.DefaultTimeout
+		mayWait := hasDeadline || time.Since(began) < waits.Of(g.systemFor("")).Call
 		if !errors.Is(err, active.ErrNobody) || !mayWait || !timing.Sleep(ctx, maxPause) {
 			return found, err
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/gdict"
 )
@@ -122,7 +123,7 @@ func (n *Names) register(ctx context.Context, name string, pid *actor.PID) error
 
 // claim stores the holder of a name. A member that has just started has no lease yet, and the leader refuses it until it has one.
 func (n *Names) claim(ctx context.Context, name string, holder []byte, owner gdict.Owner, pid *actor.PID) error {
-	waiting, cancel := context.WithTimeout(ctx, process.DefaultTimeout)
+	waiting, cancel := context.WithTimeout(ctx, waits.Of(n.system).Call)
 	defer cancel()
 	for pause := time.Millisecond; ; pause *= 2 {
 		_, err := n.dict.StoreIfMissing(ctx, n.place.Prefix+name, holder, gdict.OwnedBy(owner.WhileLeased()))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -15,7 +16,7 @@ import (
 func (n *Names) awaitRelease(ctx context.Context, name string, has holder) {
 	var probe sync.WaitGroup
 	defer probe.Wait()
-	ctx, cancel := context.WithTimeout(ctx, process.DefaultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, waits.Of(n.system).Call)
 	defer cancel()
 	watch := n.dict.Watch(n.place.Prefix + name)
 	defer watch.Close()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -64,9 +65,9 @@ func (g *Group) CatchUp(ctx context.Context) error {
 }
 
 // WaitApplied returns once this member has applied the log up to index. It fails with ErrBehind when ctx ends first, and
-// with ErrStopped when the group does. A context without a deadline gets one of five seconds.
+// with ErrStopped when the group does. A context without a deadline gets one of CallTimeout.
 func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, g.system)
 	defer cancel()
 	reached, forget := g.progress.await(index)
 	if reached == nil {

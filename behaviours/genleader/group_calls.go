@@ -8,8 +8,11 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/asynkron/protoactor-go/actor"
+
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,14 +25,14 @@ type Bounds struct {
 	Term uint64
 }
 
-func (b Bounds) deadline(ctx context.Context) time.Time {
+func (b Bounds) deadline(ctx context.Context, system *actor.ActorSystem) time.Time {
 	if !b.Until.IsZero() {
 		return b.Until
 	}
 	if deadline, bounded := ctx.Deadline(); bounded {
 		return deadline
 	}
-	return time.Now().Add(patience)
+	return time.Now().Add(waits.Of(system).Call)
 }
 
 // LeaderCall sends a request to the leader and waits for the answer. After a broadcast, the answer is the result of this member's
@@ -87,7 +90,7 @@ func (g *Group) callFor(ctx context.Context, from callSource, bounds Bounds, req
 		answer, err := g.remote.ask(ctx, bounds, from.session, wire.Relay_CALL, request)
 		return answer.GetData(), err
 	}
-	deadline := bounds.deadline(ctx)
+	deadline := bounds.deadline(ctx, g.system)
 	w := g.waiter(deadline)
 	call := called{seq: g.seq.Add(1), only: bounds.Term, request: request, deadline: deadline, session: from.session}
 	if !g.arrive(arrival{call, w.answer, from.thinCaller}) {

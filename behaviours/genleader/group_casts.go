@@ -25,7 +25,7 @@ func (g *Group) castFor(thinCaller Member, request []byte) {
 		if isRelayed {
 			g.relayedCasts.Add(1)
 		}
-		cast := called{seq: g.seq.Add(1), cast: true, request: request, deadline: time.Now().Add(patience)}
+		cast := called{seq: g.seq.Add(1), cast: true, request: request, deadline: time.Now().Add(g.CallTimeout())}
 		if !g.arrive(arrival{called: cast, thinCaller: thinCaller}) {
 			g.inbox.give(len(request))
 			g.castEnded(isRelayed, nil)

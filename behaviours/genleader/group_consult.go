@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 )
 
 // A Consultant is a Behaviour that answers questions outside of the group's turn, and without the log.
@@ -27,7 +28,7 @@ func (g *Group) Consult(ctx context.Context, question []byte) ([]byte, error) {
 	if g.cfg.Host == nil {
 		return nil, errNoHost
 	}
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, g.system)
 	defer cancel()
 	answer, err := g.cfg.Host.routeTo(g.name).send(ctx, wire.Relay_CONSULT, 0, question)
 	return answer.GetData(), err

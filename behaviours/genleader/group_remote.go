@@ -8,6 +8,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -86,7 +87,7 @@ func (r *remote) ask(ctx context.Context, bounds Bounds, session uint64, verb wi
 	case bounds.Term != 0: // this member never leads
 		return nil, ErrNoLeader
 	}
-	ctx, cancel := context.WithDeadline(ctx, bounds.deadline(ctx))
+	ctx, cancel := context.WithDeadline(ctx, bounds.deadline(ctx, r.host.system))
 	defer cancel()
 	r.awaitCasts(ctx)
 	return r.sendUnder(ctx, session, verb, g.Applied(), requests...)
@@ -142,7 +143,7 @@ func (r *remote) cast(request []byte) {
 }
 
 func (r *remote) sendCasts(batch *castBatch) {
-	ctx, cancel := context.WithTimeout(r.host.life, patience)
+	ctx, cancel := context.WithTimeout(r.host.life, waits.Of(r.host.system).Call)
 	defer cancel()
 	_, _ = r.send(ctx, wire.Relay_CAST, 0, batch.requests...) // a cast without a leader is lost
 	r.shell.group.inbox.give(batch.bytes)

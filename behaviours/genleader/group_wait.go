@@ -5,10 +5,15 @@ import (
 	"fmt"
 	"math"
 	"time"
+
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 )
 
-// patience is how long a call waits whose context has no deadline.
-const patience = 5 * time.Second
+// patience is how long an operator's request waits whose context has no deadline.
+const patience = waits.LeastCall
+
+// CallTimeout is how long a call waits whose context has no deadline: see process.DefaultTimeout.
+func (g *Group) CallTimeout() time.Duration { return waits.Of(g.system).Call }
 
 // waitedFor is an outcome that somebody has waited for. The cause is what had ended the wait by then; nil if nothing had.
 type waitedFor struct {
@@ -25,12 +30,12 @@ type question struct {
 
 // put sends the group a question and waits for its outcome. The function of makes the event of the question that has this
 // number. If a callback keeps the group from telling an outcome, late is the outcome. A context without a deadline gets one
-// of five seconds. An error means that nothing was asked.
+// of CallTimeout. An error means that nothing was asked.
 func (g *Group) put(ctx context.Context, late outcome, of func(seq uint64) event) (waitedFor, error) {
 	if err := notEnded(ctx); err != nil {
 		return waitedFor{}, err
 	}
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, g.system)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
 	w := g.waiter(deadline)

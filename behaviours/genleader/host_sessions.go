@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/behaviours/genleader/internal/ledger"
 	"github.com/gendac/gendac/behaviours/genleader/internal/wire"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 )
 
 // sessionEvery is how often a process asks the leader whether its session lasts.
@@ -76,7 +77,7 @@ func (g *Group) sessionIn(ctx context.Context) *session {
 // callUnder makes a leader call whose context is derived from a session. A refusal may come from a deposed leader, so the call is repeated
 // until the session is known to have ended. A context that outlives that end, as by context.WithoutCancel, was not meant to be bound.
 func (g *Group) callUnder(ctx context.Context, s *session, bounds Bounds, request []byte) ([]byte, error) {
-	bounds.Until = bounds.deadline(ctx)
+	bounds.Until = bounds.deadline(ctx, g.system)
 	for s.life.Err() == nil {
 		reply, err := g.callFor(ctx, callSource{session: s.number}, bounds, request)
 		if !errors.Is(err, errSessionEnded) {
@@ -94,7 +95,7 @@ func (g *Group) callUnder(ctx context.Context, s *session, bounds Bounds, reques
 }
 
 func (r *route) session(ctx context.Context, known uint64) (uint64, error) {
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, r.host.system)
 	defer cancel()
 	answer, err := r.send(ctx, wire.Relay_SESSION, known)
 	return answer.GetIndex(), err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/supervisor"
 )
@@ -91,7 +92,7 @@ func (k *Kind) Group(ctx context.Context, system *actor.ActorSystem) (*Group, er
 	if latest.runs() {
 		return latest.group, nil
 	}
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, system)
 	defer cancel()
 	for ; !latest.runs(); latest, changed = h.attemptAt(k.name) {
 		select {
@@ -131,7 +132,7 @@ func (k *Kind) Cast(ctx context.Context, system *actor.ActorSystem, request []by
 
 // Read asks HandleCall of this member, with a state that has every broadcast which was acknowledged before.
 func (k *Kind) Read(ctx context.Context, system *actor.ActorSystem, request any) (any, error) {
-	ctx, cancel := withPatience(ctx)
+	ctx, cancel := waits.Bound(ctx, system)
 	defer cancel()
 	g, err := k.Group(ctx, system)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/gendac/gendac/behaviours/internal/gen"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -22,7 +23,7 @@ type MultiReply[R any] struct {
 // process.DefaultTimeout if it has none. The replies are in the order of to, and Err says why a call failed. All servers
 // get the same req and must not change it. Do not call it from a callback.
 func MultiCall[R any](ctx context.Context, system *actor.ActorSystem, to []*actor.PID, req any) []MultiReply[R] {
-	ctx, cancel := gen.WithDeadline(ctx)
+	ctx, cancel := waits.Bound(ctx, system)
 	defer cancel()
 	replies := make([]MultiReply[R], len(to))
 	var all sync.WaitGroup

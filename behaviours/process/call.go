@@ -11,10 +11,12 @@ import (
 
 	outcomes "github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/plumbing/routers"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 )
 
-// DefaultTimeout is how long a Call waits if its context has no deadline.
-const DefaultTimeout = 5 * time.Second
+// DefaultTimeout is how long a Call waits if its context has no deadline. On a member whose cluster takes longer to fail over, every wait
+// of this length outlasts a failover instead: it is 25 s with the lenient timing. See docs/operate/load.md.
+const DefaultTimeout = waits.LeastCall
 
 // A Request is a call as the called actor receives it. If Machine.Lift accepts it, the actor must call Respond once, now
 // or later.
@@ -137,8 +139,8 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 	} else {
 		count = countCall(proc, req)
 		m.request.tally = count.tally
-		if deadline, has := ctx.Deadline(); has && count.tally != nil {
-			m.request.hasAmpleTime = outcomes.IsAmple(time.Until(deadline))
+		if count.tally != nil {
+			m.request.hasAmpleTime = outcomes.IsAmple(p.timeLeft(ctx))
 		}
 	}
 	routers.Send(p.system, proc, to, &m.envelope)
@@ -155,6 +157,14 @@ func (p *plane) exchange(ctx context.Context, to *actor.PID, proc actor.Process,
 	}
 	count.answered(out.err)
 	return out.value, out.err
+}
+
+// timeLeft returns how long a call that begins now may take.
+func (p *plane) timeLeft(ctx context.Context) time.Duration {
+	if deadline, has := ctx.Deadline(); has {
+		return time.Until(deadline)
+	}
+	return waits.Of(p.system).Call
 }
 
 func callError(to *actor.PID, req any, err error) error {

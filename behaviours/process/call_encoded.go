@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
@@ -45,7 +46,7 @@ func CallEncoded(ctx context.Context, system *actor.ActorSystem, to *actor.PID, 
 	var out outcome
 	var err error
 	if to != nil && !p.local(to) {
-		out, err = p.exchangeRemote(ctx, s, remoteRequest{to: to, body: protocol.Payload{Body: call.Request}}, patienceOf(ctx, call))
+		out, err = p.exchangeRemote(ctx, s, remoteRequest{to: to, body: protocol.Payload{Body: call.Request}}, p.patienceOf(ctx, call))
 	} else {
 		out, err = p.exchangeEncoded(ctx, s, to, call)
 	}
@@ -77,7 +78,7 @@ func (p *plane) exchangeEncoded(ctx context.Context, s *slot, to *actor.PID, cal
 	if handler, is := proc.(Handler); is {
 		seq := s.openEncoded(math.MaxInt)
 		if handler.HandleEncoded(From{s, seq}, call.Request) {
-			return s.waitFor(ctx, seq, patienceOf(ctx, call))
+			return s.waitFor(ctx, seq, p.patienceOf(ctx, call))
 		}
 		if !s.use.CompareAndSwap(seq, 0) { // it has answered nevertheless
 			return <-s.done, nil
@@ -123,13 +124,13 @@ type patience struct {
 	abandon   func() bool
 }
 
-func patienceOf(ctx context.Context, call EncodedCall) patience {
+func (p *plane) patienceOf(ctx context.Context, call EncodedCall) patience {
 	deadline, has := ctx.Deadline()
 	switch {
 	case has && (call.Deadline.IsZero() || !call.Deadline.Before(deadline)):
 		return patience{deadline: deadline, byContext: true, abandon: call.Abandon}
 	case call.Deadline.IsZero():
-		return patience{deadline: time.Now().Add(DefaultTimeout), abandon: call.Abandon}
+		return patience{deadline: time.Now().Add(waits.Of(p.system).Call), abandon: call.Abandon}
 	}
 	return patience{deadline: call.Deadline, abandon: call.Abandon}
 }

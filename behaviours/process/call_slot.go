@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
@@ -119,7 +120,7 @@ func (s *slot) wait(ctx context.Context, m *message, count countedCall) (outcome
 	}
 	count.waits()
 	defer count.waitsNoMore()
-	left := DefaultTimeout - watchAfter
+	left := waits.Of(s.plane.system).Call - watchAfter
 	deadline, hasDeadline := ctx.Deadline()
 	if hasDeadline {
 		left = time.Until(deadline)

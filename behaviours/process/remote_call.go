@@ -32,7 +32,7 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	}
 	s := p.slots.get()
 	defer p.slots.put(s)
-	out, err := p.exchangeRemote(ctx, s, remoteRequest{to: to, body: body, lent: buf}, patienceOf(ctx, EncodedCall{}))
+	out, err := p.exchangeRemote(ctx, s, remoteRequest{to: to, body: body, lent: buf}, p.patienceOf(ctx, EncodedCall{}))
 	if err != nil {
 		return nil, callError(to, req, err)
 	}

@@ -121,6 +121,9 @@ func (c *settings) scripts(s *spec.Spec, apps app.Registry) (scripts []script, e
 		} else {
 			scripts = append(scripts, draw(c.first+i, c.within, c.every, members, units))
 		}
+		if c.hasRealTiming {
+			scripts[i] = stretched(scripts[i], s)
+		}
 		if c.next != nil {
 			scripts[i] = withRollouts(scripts[i], c.within, s)
 		}

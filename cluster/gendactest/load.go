@@ -88,7 +88,7 @@ func (r *run) repeat(which uint64, l load) {
 			continue
 		}
 		r.calls.Go(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), callTime)
+			ctx, cancel := context.WithTimeout(context.Background(), r.clientTime())
 			defer cancel()
 			if which < uint64(len(r.loads)) {
 				r.seen.loadCalls.Add(1)

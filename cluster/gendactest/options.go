@@ -41,6 +41,8 @@ type settings struct {
 
 	counts map[string]int   // the options Members, by type
 	setUp  func(*run) error // calls Program.Setup; nil unless the test is one of RunProgram
+	// hasRealTiming is the option RealTiming.
+	hasRealTiming bool
 	// configure, if it is not nil, returns the program of a process that starts, in place of the applications and leaders above.
 	configure func(name string, upgraded bool) (node.Config, error)
 	// leastWrites is how many writes a run tries, after its load if need be. With mayRunOut, none has to succeed after the recovery.
@@ -98,7 +100,7 @@ func InMemory() Option { return func(c *settings) { c.inMemory = true } }
 func Before(f func()) Option { return func(c *settings) { c.before = f } }
 
 // Load adds a client that calls the cluster at this interval of virtual time, until it has recovered from the faults. Each call goes
-// through a random running member, and has five seconds. Calls may overlap.
+// through a random running member, and has five seconds, or more with RealTiming. Calls may overlap.
 func Load(every time.Duration, call func(ctx context.Context, m *Member)) Option {
 	return func(c *settings) { c.loads = append(c.loads, load{every, call}) }
 }

@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/program"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -15,12 +17,17 @@ import (
 // cluster with Members.
 //
 // Setup is called once for each run, after Before. All members get the Apps, Leaders and Placement that it leaves in the configuration.
-// Program.Run is not called: use Load.
+// Program.Run is not called: use Load. The timing is the short one, unless Edit or RealTiming chooses another.
 func RunProgram(t *testing.T, p program.Program, options ...Option) {
 	t.Helper()
 	s, err := p.Spec()
 	if err != nil {
 		t.Fatal(err)
+	}
+	if defaults(options).hasRealTiming && isLenient(p) {
+		lenient := spec.LenientTiming()
+		lenient.Heartbeat, lenient.Settle = s.Timing.Heartbeat, s.Timing.Settle
+		s.Timing = lenient
 	}
 	setUp := func(r *run) error {
 		member, err := p.Config(context.Background())
@@ -30,6 +37,36 @@ func RunProgram(t *testing.T, p program.Program, options ...Option) {
 		return err
 	}
 	Run(t, s, p.Registry(), append([]Option{Leaders(p.Leaders...), func(c *settings) { c.setUp = setUp }}, options...)...)
+}
+
+// RealTiming makes RunProgram play the timing that a new cluster of the program gets: the lenient one, unless Edit sets another. Drawn faults
+// then last long enough for a failover, and the calls of Load and Writes wait as long as calls without a deadline.
+func RealTiming() Option { return func(c *settings) { c.hasRealTiming = true } }
+
+// isLenient reports whether a new cluster of a program gets the lenient timing.
+func isLenient(p program.Program) bool {
+	p.Setup = nil
+	member, _ := p.Config(context.Background()) // each run reports the error
+	return member.LenientIfNew
+}
+
+// stretched returns a drawn script whose longest faults outlast a failover of the specification's timing.
+func stretched(s script, in *spec.Spec) script {
+	const longestDrawn = 8 * time.Second
+	for i, f := range s.faults {
+		if f.last > time.Second {
+			s.faults[i].last *= 1 + assembly.Waits(in).Failover/longestDrawn
+		}
+	}
+	return s
+}
+
+// clientTime is how long a call of Load or Writes may take.
+func (r *run) clientTime() time.Duration {
+	if r.hasRealTiming {
+		return assembly.Waits(r.first).Call
+	}
+	return callTime
 }
 
 // Members sets how many processes of an open type there are at the start. They are named TYPE1, TYPE2 and so on. The default is three

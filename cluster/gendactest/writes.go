@@ -78,7 +78,7 @@ func (r *run) write(ctx context.Context, m *Member, w *writes) error {
 func (r *run) judgeWrites() {
 	lost := 0
 	for _, a := range r.kept.acked {
-		ctx, cancel := context.WithTimeout(context.Background(), callTime)
+		ctx, cancel := context.WithTimeout(context.Background(), r.clientTime())
 		there, err := a.by.read(ctx, (&Cluster{run: r}).Members()[0], a.key)
 		cancel()
 		switch {
@@ -132,7 +132,7 @@ func (r *run) demandWrite(w *writes, wellSince time.Duration) {
 	for turn := 0; !r.judge.failed(); turn++ {
 		r.supervise()
 		members := (&Cluster{run: r}).Members()
-		ctx, cancel := context.WithTimeout(context.Background(), callTime)
+		ctx, cancel := context.WithTimeout(context.Background(), r.clientTime())
 		err := r.write(ctx, members[turn%len(members)], w)
 		kind := "no service"
 		isUnanswered := ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, actor.ErrTimeout)

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/gendac/gendac/actors/entity"
 	"github.com/gendac/gendac/actors/plumbing/entitylayout"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/gdict"
 	"github.com/gendac/gendac/gdict/plumbing/dicthost"
@@ -21,6 +23,9 @@ func (b backend) CallEntity(ctx context.Context, call admin.EntityCall) ([]byte,
 	}
 	return group.CallJSON(ctx, call.Key, call.ID, call.Type, call.Body)
 }
+
+// CallTimeout tells the admin API how long a call without a deadline waits.
+func (b backend) CallTimeout() time.Duration { return waits.Of(b.System()).Call }
 
 // HasEntities tells the admin API whether to keep places for callers.
 func (b backend) HasEntities() bool {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -47,7 +48,6 @@ type limits struct {
 const Never time.Duration = -1
 
 const (
-	defaultHangAfter = 12 * time.Second // the least time in which the specification's default check fails three times
 	leastStopTimeout = 30 * time.Second
 	// uncheckedStopTimeout is for Never. It differs from appctrl.PatientStopTimeout, under which a long message raises an alarm.
 	uncheckedStopTimeout = 70 * time.Second
@@ -108,9 +108,12 @@ func (a Application) StartTimeout(d time.Duration) Application {
 	return a
 }
 
-// HangAfter returns the application with the time that one message may take; default 12 s. A hang is found within 1.4 times that. A
-// limit that you set also holds during an orderly stop, which otherwise may take a minute. A func() app.App without Health has no limit by
-// default: HangAfter gives it a check, which watches Receive.
+// HangAfter returns the application with the time that one message may take. The default outlasts a call to a pair that fails over: it is
+// 32 s with the lenient timing, and 12 s with the short one. A hang is found within 1.4 times the limit.
+//
+// A limit that you set also holds during an orderly stop, which otherwise may take a minute. Below the default, it shortens the calls that
+// have no deadline, in the whole cluster, so that they give up first. A func() app.App without Health has no limit by default: HangAfter gives
+// it a check, which watches Receive.
 // It panics unless d is Never or at least 100 ms.
 func (a Application) HangAfter(d time.Duration) Application {
 	if d != Never && d < 100*time.Millisecond {
@@ -173,7 +176,7 @@ func (a Application) constructor(s *spec.Spec) func() app.App {
 	}
 	declared := app.Actor{Name: a.name, Props: a.code.props, Warm: a.isWarm, Unchecked: a.limits.hangAfter == Never, FinishBacklog: a.finishesBacklog}
 	if s == nil || a.limits.derives(s.Applications[a.name].StopTimeout.Std()) {
-		declared.StopHangAfter = cmp.Or(a.limits.hangAfter, defaultHangAfter)
+		declared.StopHangAfter = cmp.Or(a.limits.hangAfter, waits.LeastHang)
 		declared.PatientStop = a.limits.hangAfter == 0
 	}
 	return declared.New

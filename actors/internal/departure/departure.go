@@ -16,13 +16,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 
 	"github.com/gendac/gendac/behaviours/plumbing/journal"
 )
 
-// SlowAfter is the time after which a message or a stop is slow, unless the user has set a limit.
-const SlowAfter = 12 * time.Second
+// SlowAfter is the time after which a stop, or a message within a stop, is slow, unless the user has set a limit.
+const SlowAfter = waits.LeastHang
 
 // A Phase says what the door of a role does.
 type Phase uint32

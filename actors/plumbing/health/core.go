@@ -9,10 +9,12 @@ import (
 type Rules struct {
 	Interval time.Duration // between two checks; 5 s
 	Timeout  time.Duration // for Health to answer; 2 s, or Interval if that is shorter. No check begins while another is within its timeout
-	Failures int           // in a row, until the instance is broken; 3
+	Failures int           // in a row, until the instance is broken; 3, and for a message that takes long as many as outlast a failover
 	Grace    time.Duration // for a first success, before failures count; 10 s
 	// Always is for instances without Health too. Only their Receive is watched.
 	Always bool
+
+	followsTiming bool // Failures is the default
 }
 
 // The defaults of Rules.
@@ -32,9 +34,24 @@ func (r Rules) filled() Rules {
 	}
 	if r.Failures <= 0 {
 		r.Failures = DefaultFailures
+		r.followsTiming = true
 	}
 	if r.Grace <= 0 {
 		r.Grace = DefaultGrace
+	}
+	return r
+}
+
+// HangAfter returns the least time in which the checks find that a message hangs.
+func (r Rules) HangAfter() time.Duration {
+	r = r.filled()
+	return time.Duration(r.Failures-1)*r.Interval + r.Timeout
+}
+
+// outlasting returns the rules with enough Failures to let a message take that long.
+func (r Rules) outlasting(hang time.Duration) Rules {
+	if missing := hang - r.HangAfter(); missing > 0 {
+		r.Failures += int((missing + r.Interval - 1) / r.Interval)
 	}
 	return r
 }

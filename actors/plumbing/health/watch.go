@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/app"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
+	"github.com/gendac/gendac/behaviours/process"
 )
 
 // A Watch is what is known of one instance in one role. All methods of a nil Watch do nothing.
@@ -56,13 +59,13 @@ func (w *Watch) look(now time.Time) error {
 	w.seen = w.calls.Load()
 	switch {
 	case w.seen == before && before%2 == 1:
-		return w.judge(now, fmt.Errorf("it has been handling one message for %v or longer", w.check.rules.Interval))
+		return w.judge(now, stallError(fmt.Sprintf("it has been handling one message for %v or longer", w.check.rules.Interval)))
 	case w.cancel != nil && w.spare > 0:
 		w.spare--
 		return nil
 	case w.cancel != nil:
 		w.late = true
-		return w.judge(now, fmt.Errorf("its Health has not returned for %v or longer", w.check.rules.Interval))
+		return w.judge(now, stallError(fmt.Sprintf("its Health has not returned for %v or longer", w.check.rules.Interval)))
 	case w.app != nil || w.follows != nil:
 		w.begin(now)
 		return nil
@@ -71,10 +74,20 @@ func (w *Watch) look(now time.Time) error {
 	}
 }
 
+// A stallError says that an instance is busy, and not that it is unwell.
+type stallError string
+
+func (e stallError) Error() string { return string(e) }
+func (stallError) Unwrap() error   { return process.ErrTimeout }
+
 // judge logs the first failure in a row. The last one is in the report of the instance.
 func (w *Watch) judge(began time.Time, result error) error {
 	before := w.failed
-	broken := w.take(&w.check.rules, began, result)
+	rules := w.check.rules
+	if rules.followsTiming && errors.Is(result, process.ErrTimeout) { // the instance may be waiting for the failover of another
+		rules = rules.outlasting(waits.Of(w.ctx.System()).Hang)
+	}
+	broken := w.take(&rules, began, result)
 	if before == 0 && w.failed > 0 {
 		w.ctx.Logger().Warn("a check failed", slog.Any("err", result))
 	}

@@ -9,6 +9,7 @@ import (
 	"reflect"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -41,14 +42,6 @@ type Stop struct{ Reason error }
 // IgnoreDeadLetterLogging keeps protoactor from logging the message: StopWait returns the error.
 func (*Stop) IgnoreDeadLetterLogging() {}
 
-// WithDeadline returns ctx with process.DefaultTimeout for a deadline if it has none.
-func WithDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	if _, has := ctx.Deadline(); has {
-		return ctx, func() {}
-	}
-	return context.WithTimeout(ctx, process.DefaultTimeout)
-}
-
 // StopWait sends a Stop and waits until the server is gone; see genserver.StopWait.
 func StopWait(ctx context.Context, system *actor.ActorSystem, server *actor.PID, reason error) error {
 	if reason == nil {
@@ -57,7 +50,7 @@ func StopWait(ctx context.Context, system *actor.ActorSystem, server *actor.PID,
 	if !process.IsLocal(system, server) {
 		return fmt.Errorf("stop of %s: %w: it is on another member", server, process.ErrUnsupported)
 	}
-	ctx, cancel := WithDeadline(ctx)
+	ctx, cancel := waits.Bound(ctx, system)
 	defer cancel()
 	why, err := process.AwaitEnd(ctx, system, server, &Stop{reason})
 	switch {

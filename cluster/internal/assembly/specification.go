@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 )
 
@@ -24,6 +25,7 @@ func (n *Member) watchSpecification() {
 	feed := n.records.Feed(store.OnlySpecification, func() { news <- struct{}{} }) // it rings once for all that waits
 	defer feed.Close()
 	openRouters(n, n.Specification().Units)
+	waits.Set(n.cfg.System, Waits(n.Specification().Spec))
 	var version uint64
 	for {
 		select {
@@ -47,6 +49,7 @@ func (n *Member) watchSpecification() {
 			n.cfg.Logger.Info("specification", attrs...)
 		}
 		version = s.Number
+		waits.Set(n.cfg.System, Waits(s.Spec))
 		n.roles.TouchAll() // a role may need other applications now
 		n.thin.serve(n.cfg, s)
 		n.keepSpecification(s)

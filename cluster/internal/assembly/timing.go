@@ -6,7 +6,9 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/gendac/gendac/actors/plumbing/health"
 	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/spec"
@@ -20,6 +22,17 @@ func groupTiming(t spec.Timing) genleader.Timing {
 func (n *Member) timing() genleader.Timing { return groupTiming(n.Specification().Spec.Timing) }
 
 func (n *Member) leaseLength() time.Duration { return n.timing().Lease }
+
+// Waits returns the defaults that follow from the timing of a specification, and from the hang limits that it sets for Go code.
+func Waits(s *spec.Spec) waits.Defaults {
+	defaults := waits.For(s.Timing.Election.Std(), s.Timing.StartAfter.Std())
+	for _, a := range s.Applications {
+		if c := a.Check; c != nil && !a.Guarded() {
+			defaults = defaults.Within(health.Rules{Interval: c.Interval.Std(), Timeout: c.Timeout.Std(), Failures: c.Failures}.HangAfter())
+		}
+	}
+	return defaults
+}
 
 // watchTiming tells the groups the timing of the stored specification. The member's file has no say.
 func (n *Member) watchTiming() {

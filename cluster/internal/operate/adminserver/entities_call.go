@@ -84,6 +84,14 @@ func (a *callAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(append(reply, '\n')) // fails only when the client is gone
 }
 
+// defaultTimeout is that of a call without the header, which waits as long as a call on the member itself.
+func (a *callAPI) defaultTimeout() time.Duration {
+	if member, knows := a.backend.(interface{ CallTimeout() time.Duration }); knows {
+		return member.CallTimeout()
+	}
+	return process.DefaultTimeout
+}
+
 func (a *callAPI) call(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	b, can := a.backend.(callsBackend)
 	if !can {
@@ -92,6 +100,9 @@ func (a *callAPI) call(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	call, timeout, err := parseCall(r)
 	if err != nil {
 		return nil, err
+	}
+	if timeout == 0 {
+		timeout = min(a.defaultTimeout(), admin.MaxCallTimeout)
 	}
 	if p := pendingOf(r.Context()); p != nil {
 		p.Of = adminwire.Short(call.Group+" "+call.Key+" "+call.Type, maxOf)
@@ -137,7 +148,7 @@ func parseCall(r *http.Request) (call admin.EntityCall, timeout time.Duration, e
 	call.ID = r.Header.Get(adminwire.HeaderRequestID)
 	text := r.Header.Get(adminwire.HeaderTimeout)
 	if text == "" {
-		return call, process.DefaultTimeout, nil
+		return call, 0, nil
 	}
 	timeout, err = time.ParseDuration(text)
 	if err != nil || timeout <= 0 {
