@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -37,9 +38,18 @@ func staffedWith(s *spec.Spec, counts map[string]int) *spec.Spec {
 		return s
 	}
 	fleet := map[string]spec.Member{}
+	var shared []string // the types that some server has together
+	for _, types := range slices.Sorted(maps.Keys(counts)) {
+		if strings.Contains(types, ",") {
+			shared = append(shared, strings.Split(types, ",")...)
+			for i := range counts[types] {
+				fleet[fleetName(types, i)] = described(s, types, len(fleet))
+			}
+		}
+	}
 	for _, openType := range s.OpenTypes() {
 		size := firstFleet
-		if n, isGiven := counts[openType]; isGiven {
+		if n, isGiven := counts[openType]; isGiven || slices.Contains(shared, openType) {
 			size = n
 		} else if openType == s.ServerType() {
 			size = leastFleet
@@ -47,16 +57,24 @@ func staffedWith(s *spec.Spec, counts map[string]int) *spec.Spec {
 			size = 1
 		}
 		for i := range min(size, s.MemberTypes[openType].Limit()) {
-			fleet[openType+strconv.Itoa(i+1)] = described(s, openType, i)
+			fleet[fleetName(openType, i)] = described(s, openType, i)
 		}
 	}
 	return s.With(fleet)
 }
 
-// described returns a member in one of three zones, which has room for all units.
-func described(s *spec.Spec, openType string, number int) spec.Member {
+func fleetName(types string, number int) string {
+	return strings.ReplaceAll(types, ",", "-") + strconv.Itoa(number+1)
+}
+
+// described returns a member in one of three zones, which has room for all units. Its types are written as for --type.
+func described(s *spec.Spec, types string, number int) spec.Member {
+	all := strings.Split(types, ",")
 	domain := string(rune('a' + number%3))
-	m := spec.Member{Type: openType, Labels: map[string]string{zoneLabel: domain}, Capacity: map[string]int{}}
+	m := spec.Member{Type: all[0], Labels: map[string]string{zoneLabel: domain}, Capacity: map[string]int{}}
+	for _, further := range all[1:] {
+		m.Labels[spec.TypeLabel(further)] = "true"
+	}
 	for _, g := range s.Groups {
 		if g.Spread != "" {
 			m.Labels[g.Spread] = domain

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -71,6 +72,9 @@ func (r *run) clientTime() time.Duration {
 
 // Members sets how many processes of an open type there are at the start. They are named TYPE1, TYPE2 and so on. The default is three
 // servers, five of a type that runs groups, and one of any other.
+//
+// As with --type, "server,bill" is a server that runs the groups of bill too. Such members are named server-bill1 and so on, and both types
+// then have no other members by default.
 func Members(memberType string, n int) Option {
 	return func(c *settings) { c.counts[memberType] = n }
 }
@@ -78,6 +82,12 @@ func Members(memberType string, n int) Option {
 // checkCounts checks the options Members.
 func checkCounts(s *spec.Spec, counts map[string]int) error {
 	for _, memberType := range slices.Sorted(maps.Keys(counts)) {
+		if strings.Contains(memberType, ",") {
+			if err := s.Admits(fleetName(memberType, 0), described(s, memberType, 0)); err != nil {
+				return fmt.Errorf("gendactest: Members(%q, %d): %w", memberType, counts[memberType], err)
+			}
+			continue
+		}
 		least, most := 0, s.MemberTypes[memberType].Limit()
 		if memberType == s.ServerType() || len(s.OpenTypes())+len(s.Members) == 1 {
 			least = 1

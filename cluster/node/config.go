@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -163,7 +164,8 @@ func (c *Config) complete() error {
 	case !known:
 		return &Error{"Name", c.Name, "is not a member of the spec; add it under members"}
 	}
-	if !self.Witness && !c.Spec.FrontEnd(c.Type) { // these run nothing
+	hasGroups := func(openType string) bool { return !c.Spec.FrontEnd(openType) }
+	if !self.Witness && slices.ContainsFunc(c.Spec.Types(spec.Member{Type: c.Type, Labels: c.Labels}), hasGroups) { // the others run nothing
 		if err := c.Spec.Registered(func(name string) bool { return c.Apps[name] != nil }); err != nil && !c.hasSome() {
 			return err
 		}

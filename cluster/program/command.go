@@ -19,9 +19,9 @@ const help = `%[1]s runs one member of a gendac cluster.
 Without flags it is for development: it listens on loopback only, and every further start on this machine adds a member. The first
 one has its web page, and takes calls over HTTP, at 127.0.0.1:7401, the second at 7402, and so on. Each logs its addresses.
 
-In production, start three servers with lasting disks and --discovery consul, and any number of workers with --type worker. The name
-of a member is that of its host. Its admin API listens at the socket gendac/admin.sock below /run, or below $XDG_RUNTIME_DIR for another
-user than root.
+In production, start three servers with lasting disks and --discovery consul, and any number of workers with --type worker. A server
+with --type server,bill also runs the groups of the type bill. The name of a member is that of its host. Its admin API listens at the
+socket gendac/admin.sock below /run, or below $XDG_RUNTIME_DIR for another user than root.
 
 State is kept in --data, else below $STATE_DIRECTORY, $XDG_STATE_HOME/gendac or ~/.local/state/gendac.
 

@@ -31,6 +31,7 @@ type layout struct {
 	form          form
 	active, spare int           // the size of a pool
 	types         []string      // the member types that may run the group, sorted; empty for all
+	preferred     []string      // member types that come before those, the best first
 	standIns      bool          // servers may run the group if no member of those types can
 	placement     string        // the name of a placement function, or empty
 	apps          []Application // nil for a group of Program.Apps or Program.Entities
@@ -90,7 +91,7 @@ func render(cluster string, layouts map[string]layout) []byte {
 func thinTypes(layouts map[string]layout) []string {
 	types := []string{workerType}
 	for _, l := range layouts {
-		types = append(types, l.types...)
+		types = slices.Concat(types, l.types, l.preferred)
 	}
 	slices.Sort(types)
 	return slices.DeleteFunc(slices.Compact(types), func(name string) bool { return name == serverType })
@@ -111,6 +112,10 @@ func rulesOf(layouts map[string]layout) map[string]string {
 // stays returns the fields that keep a healthy active where it is, each with a comma before it.
 func (l layout) stays() string {
 	switch {
+	case len(l.preferred) > 0 && l.isBalanced:
+		return ", packed: false"
+	case len(l.preferred) > 0:
+		return ", packed: false, rebalance_after: never"
 	case l.apps == nil || l.isBalanced || l.form == eachMemberForm || l.placement != "":
 		return ""
 	case l.standIns && l.form != pairForm: // without a standby, a unit would return to the better tier
@@ -122,6 +127,8 @@ func (l layout) stays() string {
 // where returns the fields of a group that choose its members, each with a comma after it.
 func (l layout) where() (fields string) {
 	switch {
+	case len(l.preferred) > 0:
+		fields = fmt.Sprintf("on: [%s], ", strings.Join(l.tiers(), ", "))
 	case l.standIns:
 		fields = fmt.Sprintf("on: [%s, %s], ", list(l.types...), serverType)
 	case len(l.types) > 0:
@@ -131,6 +138,25 @@ func (l layout) where() (fields string) {
 		fields += fmt.Sprintf("placement: %s, ", scalar(l.placement))
 	}
 	return fields
+}
+
+// tiers returns the candidates of a group with preferred types, the best first.
+func (l layout) tiers() (tiers []string) {
+	isPreferred := func(name string) bool { return slices.Contains(l.preferred, name) }
+	for _, name := range l.preferred {
+		tiers = append(tiers, scalar(name))
+	}
+	others := slices.Clone(l.types)
+	if len(others) == 0 {
+		others = []string{serverType, workerType}
+	}
+	if others = slices.DeleteFunc(others, isPreferred); len(others) > 0 {
+		tiers = append(tiers, list(others...))
+	}
+	if l.standIns && !isPreferred(serverType) {
+		tiers = append(tiers, serverType)
+	}
+	return tiers
 }
 
 // what returns the fields of a group that say how many instances of an application run.

@@ -7,7 +7,7 @@ import (
 )
 
 // A Group says where applications run, for Program.Groups. Its first application has the name of the group. An active of it moves only for
-// a fault, a command or a rollout.
+// a fault, a command or a rollout, unless the group has Prefer or Balanced.
 type Group struct {
 	name   string
 	layout layout
@@ -46,9 +46,25 @@ func Pool[R Runnable](name string, active, spare int, run R) Group {
 }
 
 // On returns the group, restricted to members that were started with one of these values of --type. Any type but "server" is a type of
-// thin workers. In development, the servers stand in for missing members of these types.
+// thin workers, and a server takes one in addition with --type server,bill. In development, the servers stand in for missing members of these
+// types.
 func (g Group) On(types ...string) Group {
 	g.layout.types = slices.Compact(slices.Sorted(slices.Values(types)))
+	return g
+}
+
+// Prefer returns the group with the types of members that it prefers, the best first, as OTP's list of nodes does. The active moves to a
+// better member when that returns. After these types come the others of On, or without On the servers and the workers. Give the preferred
+// machine a type of its own:
+//
+//	program.Pair("billing", billing).On("bill-a", "bill-b").Prefer("bill-a")
+//
+// Prefer panics without a type, and for EachMember, whose units do not move.
+func (g Group) Prefer(types ...string) Group {
+	if len(types) == 0 || g.layout.form == eachMemberForm {
+		panic(fmt.Sprintf("program: %s: Prefer(%q): want at least one type, and a group that is not EachMember", g.name, types))
+	}
+	g.layout.preferred = slices.Clone(types)
 	return g
 }
 

@@ -113,7 +113,7 @@ func (s *Spec) Admits(name string, m Member) error {
 	case m.Witness:
 		return &Error{Field: "witness", Value: "true", Problem: "only a named member can be a witness"}
 	}
-	return s.checkKind("member", m)
+	return cmp.Or(s.checkFurtherTypes(m), s.checkKind("member", m))
 }
 
 // FrontEnd reports whether no group uses an open type. Its members run nothing, and only call.

@@ -41,7 +41,9 @@ func (s *Spec) roster() *roster {
 		}
 		all = append(all, name)
 		if m.Type != "" {
-			r.ofType[m.Type] = append(r.ofType[m.Type], name)
+			for _, ofType := range s.Types(m) {
+				r.ofType[ofType] = append(r.ofType[ofType], name)
+			}
 		}
 		for label := range m.Labels {
 			r.labels[label] = true

@@ -32,9 +32,10 @@ func TestMain(m *testing.M) {
 	}))
 	exchange.Run = func(ctx context.Context, n *node.Node) error {
 		switch n.Name() {
-		case "server-1":
+		case "routing-a":
+			go keepCalling(ctx, n)
 			return printCharges(ctx, n)
-		case "server-2", "route-a":
+		case "routing-b":
 			keepCalling(ctx, n)
 		}
 		return nil

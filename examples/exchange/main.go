@@ -1,5 +1,9 @@
 // Exchange is a telephone switch with an A/B pair of machines for each of two roles. Start it three times. Then kill one, or run
 // "gendac switchover billing".
+//
+// In production it needs four machines, each with --discovery consul. Three of them are the servers too:
+//
+//	--type server,bill    --type server,bill    --type server,route-a    --type route-b
 package main
 
 import (
@@ -24,10 +28,10 @@ var (
 		{ID: "seconds", Props: actor.PropsFromProducer(func() actor.Actor { return new(meter) })},
 	}}))
 	exchange = program.Program{Cluster: "exchange", Groups: []program.Group{
-		program.Pair("billing", ledgers).Warm().HangAfter(8 * time.Second).With(meters).On("bill"), // a meter on every pair
-		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).On("route"),
-		program.Singleton("console", actor.PropsFromFunc(announce)), // once in the cluster
-		program.EachMember("fans", actor.PropsFromFunc(announce)),   // on every machine
+		program.Pair("billing", ledgers).Warm().HangAfter(8 * time.Second).With(meters).On("bill"),      // a meter on every pair
+		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).Prefer("route-a").On("route-b"), // it returns to A
+		program.Singleton("console", actor.PropsFromFunc(announce)),                                     // once in the cluster
+		program.EachMember("fans", actor.PropsFromFunc(announce)),                                       // on every machine
 	}}
 )
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httputil"
@@ -42,15 +43,16 @@ type site struct {
 	running map[string]*rig.Process
 }
 
-// start takes the type of a member from its name.
+// machines has the --type of each member.
+var machines = map[string]string{"bill-a": "server,bill", "bill-b": "server,bill", "routing-a": "server,route-a", "routing-b": "route-b"}
+
 func (e *site) start(names ...string) {
 	out := rig.Must(os.OpenFile(filepath.Join(e.home, "acts"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600))
 	defer out.Close()
 	for _, name := range names {
-		kind, _, _ := strings.Cut(name, "-")
 		consul, _, _ := strings.Cut(e.net.JudgeAddr(name), ":")
 		self := rig.Self(memberVariable+"=1", rig.SecretVariable)
-		argv := e.net.Command(name, self.Path, "--discovery", "consul", "--consul", consul+":8500", "--type", kind, "--name", name,
+		argv := e.net.Command(name, self.Path, "--discovery", "consul", "--consul", consul+":8500", "--type", machines[name], "--name", name,
 			"--bind", e.net.Addr(name), "--data", name, "--admin", "unix:"+name+".sock")
 		cmd := exec.Command(argv[0], argv[1:]...)
 		cmd.Env = self.Env
@@ -80,7 +82,7 @@ func (e *site) serveConsul() {
 func (e *site) awaitCharges() {
 	e.t.Helper()
 	from := len(rig.Read(e.t, e.home, "acts"))
-	for _, caller := range []string{"server-2", "route-a"} {
+	for _, caller := range []string{"routing-a", "routing-b"} {
 		patience.Matches(e.t, "acknowledged "+caller, func() (string, error) { return rig.Read(e.t, e.home, "acts")[from:], nil })
 	}
 }
@@ -151,18 +153,17 @@ func (e *site) successor(group string, above uint64) (first, before act) {
 func TestPairsOfTreesFailOverAndHandOverThroughConsul(t *testing.T) {
 	t.Parallel()
 	rig.Program(t, rig.Command) // not while members run
-	names := []string{"server-1", "server-2", "server-3", "bill-a", "bill-b", "route-a", "route-b"}
+	names := slices.Sorted(maps.Keys(machines))
 	e := &site{t: t, home: t.TempDir(), net: rig.Network(t, names...), running: map[string]*rig.Process{}}
 	e.serveConsul()
-	e.start(names[:3]...)
-	e.start(names[3:]...)
+	e.start(names...)
 	routing, _ := e.successor("routing", 0)
 	now, _ := e.successor("billing", 0)
 	// moves does something to the active member of billing, and judges the next activation.
 	moves := func(since string, handsOver bool, do func(member string)) {
 		t.Helper()
 		former := now.member
-		e.shows("server-1", "ok to stop", "ok-to-stop", former)
+		e.shows("routing-a", "ok to stop", "ok-to-stop", former)
 		do(former)
 		var before act
 		now, before = e.successor("billing", now.epoch)
@@ -176,8 +177,8 @@ func TestPairsOfTreesFailOverAndHandOverThroughConsul(t *testing.T) {
 		}
 	}
 	moves("failover", false, func(member string) { e.running[member].Kill() })
-	moves("takeover", true, func(string) { rig.Output(t, e.gendac("route-a", "switchover", "billing")) })
-	moves("", true, func(string) { rig.Output(t, e.gendac("server-2", "restart", "billing")) })
+	moves("takeover", true, func(string) { rig.Output(t, e.gendac("routing-b", "switchover", "billing")) })
+	moves("", true, func(string) { rig.Output(t, e.gendac("routing-a", "restart", "billing")) })
 	moves("takeover", true, func(member string) {
 		e.running[member].Signal(syscall.SIGTERM)
 		rig.Check(t, e.running[member].Wait())
@@ -185,13 +186,13 @@ func TestPairsOfTreesFailOverAndHandOverThroughConsul(t *testing.T) {
 	moves("failover", false, func(member string) { rig.Check(t, e.net.Isolate(member)) })
 	moves("failover", false, func(member string) { e.running[member].Kill() })
 	moves("takeover", true, func(string) { rig.Check(t, os.WriteFile(filepath.Join(e.home, "hang"), nil, 0o600)) })
-	e.shows("route-b", `billing: actor-hung: actor billing hangs, in .* at callers_process_test.go:`, "status", "--alarms")
+	e.shows("routing-b", `billing: actor-hung: actor billing hangs, in .* at callers_process_test.go:`, "status", "--alarms")
 	e.auditCharges()
 	if !regexp.MustCompile(`takes over with \d\d+ charges`).MatchString(rig.Read(t, e.home, "acts")) {
 		t.Error("no standby has followed the charges")
 	}
-	e.shows("route-a", `-> running.*\(on `+now.member, "journal", "billing")
-	if still, _ := e.successor("routing", 0); still != routing || !strings.HasPrefix(still.member, "route-") {
+	e.shows("routing-a", `-> running.*\(on `+now.member, "journal", "billing")
+	if still, _ := e.successor("routing", 0); still != routing || still.member != "routing-a" {
 		t.Errorf("routing began as %+v, and is %+v", routing, still)
 	}
 }

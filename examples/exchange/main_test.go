@@ -18,7 +18,7 @@ func TestNoChargeIsLost(t *testing.T) {
 		return isCharged, nil
 	}
 	gendactest.RunProgram(t, exchange, gendactest.Seeds(2), gendactest.Writes(write, read),
-		gendactest.Members("bill", 2), gendactest.Members("route", 2), gendactest.Members("worker", 0))
+		gendactest.Members("server,bill", 2), gendactest.Members("server,route-a", 1), gendactest.Members("route-b", 1), gendactest.Members("worker", 0))
 }
 
 func charge(ctx context.Context, find func(string) (*active.Target, error), call string) error {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// trimmed returns the flags without the spaces that people write around the commas of a list.
+// trimmed returns the flags without the spaces that people write around the commas of a list, and with --type split.
 func (f nodeFlags) trimmed() nodeFlags {
 	for _, list := range []*[]string{&f.join, &f.admin, &f.adminAlso, &f.adminHosts} {
 		*list = slices.Clone(*list)
@@ -14,6 +14,7 @@ func (f nodeFlags) trimmed() nodeFlags {
 		}
 	}
 	f.open.labels, f.adminAccess = trimmedPairs(f.open.labels), trimmedPairs(f.adminAccess)
+	f.open = f.open.split()
 	return f
 }
 

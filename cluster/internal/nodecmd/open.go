@@ -1,9 +1,13 @@
 package nodecmd
 
 import (
+	"maps"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/node"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // openFlags describe a process of an open type.
@@ -16,9 +20,21 @@ type openFlags struct {
 
 func (f *openFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.openType, "type", "", "an open type under member_types: the leader admits this process, which the file need not name")
+	flags.StringVar(&f.openType, "type", "", "an open type under member_types, as which the leader admits this process; server,bill is a server that runs the groups of bill too")
 	flags.StringToStringVar(&f.labels, "label", nil, "NAME=VALUE: a label of this process, such as zone=a; with --type")
 	flags.Var(&f.capacity, "capacity", "NAME=AMOUNT that units may use, such as cpu=8 or mem=32Gi, rounded down to cores and GiB; with --type")
+}
+
+// split returns the flags with the first type of --type, and a label for each further one.
+func (f openFlags) split() openFlags {
+	types := strings.Split(f.openType, ",")
+	f.openType = strings.TrimSpace(types[0])
+	for _, further := range types[1:] {
+		labels := map[string]string{spec.TypeLabel(strings.TrimSpace(further)): "true"}
+		maps.Copy(labels, f.labels)
+		f.labels = labels
+	}
+	return f
 }
 
 // named returns the flags with the name of the member, which only a process of an open type may leave out.
