@@ -150,6 +150,8 @@ func (r *run) dismiss(m *Member, inOrder bool) error {
 		return fmt.Errorf("%s is not in the fleet", name)
 	case r.fleetSize(self.Type) <= leastFleet || r.spec.Voters() < 3:
 		return errors.New("too few members would remain")
+	case len(r.spec.Types(self)) > 1:
+		return fmt.Errorf("%s runs the groups of a further type, and no seed starts a replacement", name)
 	case !r.complete() || r.applying.Load() > 0:
 		return errNotYet
 	}

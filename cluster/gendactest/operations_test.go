@@ -135,6 +135,7 @@ func TestOperations(t *testing.T) {
 		playReleases(t, seed)
 		playTrees(t, seed, total)
 		playForwarders(t, seed, total)
+		playRoles(t, seed, total)
 		playBooks(t, seed, total)
 		playPayouts(t, seed, total)
 		playThin(t, seed, k, total)
