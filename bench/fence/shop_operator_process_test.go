@@ -128,7 +128,7 @@ func (d *desk) customers() (stop func() int64) {
 	return stop
 }
 
-// TestAnOperatorMendsAndMovesTheShop is the story of docs/entities/entity-runbook.md.
+// TestAnOperatorMendsAndMovesTheShop is the story of docs/entities/entity-operations.md.
 func TestAnOperatorMendsAndMovesTheShop(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)

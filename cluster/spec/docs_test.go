@@ -51,8 +51,8 @@ func TestTheReferenceIsTrue(t *testing.T) {
 			t.Errorf("%q about\n%s", warnings, example)
 		}
 	}
-	if whole != 4 || len(short) < 14 || len(short)%2 != 0 {
-		t.Errorf("%d whole examples, want 4; %d groups, want pairs of a short form and what it becomes", whole, len(short))
+	if whole != 3 || len(short) < 14 || len(short)%2 != 0 {
+		t.Errorf("%d whole examples, want 3; %d groups, want pairs of a short form and what it becomes", whole, len(short))
 	}
 	for pair := range slices.Chunk(short, 2) {
 		if got := expanded(t, text, pair[0]); got != pair[len(pair)-1] {

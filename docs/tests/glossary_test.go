@@ -36,7 +36,7 @@ func TestTheGlossaryNamesWhatThereIs(t *testing.T) {
 			declared[pkg+"."+m[1]] = true
 		}
 	})
-	names := glossaryName.FindAllStringSubmatch(readFile(t, "reference/glossary.md"), -1)
+	names := glossaryName.FindAllStringSubmatch(readFile(t, "reference/glossary.md")+readFile(t, "internals/terms.md"), -1)
 	if len(names) < 40 {
 		t.Fatalf("the glossary names %d identifiers; its tables are not read right", len(names))
 	}
