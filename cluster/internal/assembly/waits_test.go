@@ -8,7 +8,6 @@ import (
 
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/actors/plumbing/drain"
-	"github.com/gendac/gendac/behaviours/plumbing/waits"
 	"github.com/gendac/gendac/cluster/admin"
 	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/spec"
