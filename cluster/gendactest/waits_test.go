@@ -27,9 +27,9 @@ func echoes(ctx actor.Context) {
 
 // A frontPair calls the pair "back" from its handler, without a deadline.
 type frontPair struct {
-	starts, asked atomic.Int32
-	waited        atomic.Int64
-	outcome       atomic.Pointer[error]
+	starts  atomic.Int32
+	waited  atomic.Int64
+	outcome atomic.Pointer[error]
 }
 
 func (f *frontPair) Receive(ctx actor.Context) {
