@@ -8,7 +8,7 @@ import (
 )
 
 // The files excuses*.go have what the judge of liveness excuses. Each excuse needs a cause that has happened, and holds only for the
-// units and the time of that cause. Keep the tables in docs/applications/testing.md in step with them.
+// units and the time of that cause. Keep the tables in docs/internals/simulator.md in step with them.
 
 // competes says whether a unit may lack a place because other units have it.
 func competes(u spec.Unit) bool {

@@ -42,7 +42,7 @@ var (
 	oneUnit    = []noun{aUnit}
 )
 
-// kinds are explained in docs/applications/testing.md.
+// kinds are explained in docs/applications/testing.md and docs/internals/simulator.md.
 var kinds = map[string]kind{
 	"kill":        {on: oneMember, lasts: true, often: 5},
 	"kill-proven": {on: oneMember, lasts: true},

@@ -145,5 +145,5 @@ func Bandwidth(bitsPerSecond int64) Option {
 
 // Operations adds operator actions to the faults that seeds draw: wishes, changed specifications and rollbacks, added and removed
 // members, and restarts with a wrong file or an empty directory. It also judges liveness: a healthy active must not stop without a
-// cause, and a unit that could run must not stay down. docs/applications/testing.md lists the excuses.
+// cause, and a unit that could run must not stay down. docs/internals/simulator.md lists the excuses.
 func Operations() Option { return func(c *settings) { c.operations = true } }

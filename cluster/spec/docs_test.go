@@ -218,17 +218,13 @@ func testExists(t *testing.T, name string) bool {
 
 // TestTheGuidesSpecificationsAreRight: a reader may paste it.
 func TestTheGuidesSpecificationsAreRight(t *testing.T) {
-	text, err := os.ReadFile("../../docs/applications/guide-cluster.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	daemon, err := os.ReadFile("../../docs/services/daemon.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := fences(string(text)+string(daemon), "yaml")
-	if len(blocks) != 2 {
-		t.Fatalf("%d specifications, want 2", len(blocks))
+	blocks := fences(string(daemon), "yaml")
+	if len(blocks) != 1 {
+		t.Fatalf("%d specifications, want 1", len(blocks))
 	}
 	for _, block := range blocks {
 		s, err := spec.Parse([]byte(block))

@@ -18,7 +18,7 @@ var goBlock = regexp.MustCompile("(?ms)^```go\n(.*?)^```$")
 // TestEverySectionOfTheGuidesIsAProgram compiles the code of each section, as somebody would who pastes its blocks.
 func TestEverySectionOfTheGuidesIsAProgram(t *testing.T) {
 	long.Test(t)
-	for guide, sections := range map[string]int{"behaviours/guide-behaviours.md": 4, "applications/guide-cluster.md": 3, "operate/wishes.md": 1, "behaviours/guide-system.md": 1, "behaviours/guide-leader.md": 1, "behaviours/leader-callbacks.md": 1, "applications/app-actors.md": 1, "start/from-protoactor.md": 1, "applications/fencing.md": 1, "applications/testing.md": 2} {
+	for guide, sections := range map[string]int{"behaviours/guide-behaviours.md": 4, "applications/guide-cluster.md": 3, "operate/wishes.md": 1, "behaviours/guide-system.md": 1, "behaviours/guide-leader.md": 1, "behaviours/leader-callbacks.md": 1, "applications/app-actors.md": 1, "entities/from-protoactor.md": 1, "applications/fencing.md": 1, "applications/testing.md": 1} {
 		t.Run(guide, func(t *testing.T) { compileSections(t, readFile(t, guide), sections) })
 	}
 }

@@ -125,7 +125,7 @@ applications: {hello: {}}, groups: [{name: hello, copies: 3, run: [hello]}]}`))
 	return h
 }
 
-// TestAGrainServiceMovesUnderLoad follows docs/start/from-protoactor.md.
+// TestAGrainServiceMovesUnderLoad follows docs/entities/from-protoactor.md.
 func TestAGrainServiceMovesUnderLoad(t *testing.T) {
 	agent := consultest.Start(t).Addr()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
