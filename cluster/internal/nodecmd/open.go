@@ -20,7 +20,7 @@ type openFlags struct {
 
 func (f *openFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.openType, "type", "", "an open type under member_types, as which the leader admits this process; server,bill is a server that runs the groups of bill too")
+	flags.StringVar(&f.openType, "type", "", "an open type under member_types, as which this process is admitted; server,bill also runs the groups of bill")
 	flags.StringToStringVar(&f.labels, "label", nil, "NAME=VALUE: a label of this process, such as zone=a; with --type")
 	flags.Var(&f.capacity, "capacity", "NAME=AMOUNT that units may use, such as cpu=8 or mem=32Gi, rounded down to cores and GiB; with --type")
 }
