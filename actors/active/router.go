@@ -146,15 +146,15 @@ func (r *router) SendUserMessage(me *actor.PID, envelope any) {
 		return
 	}
 	at, _ := r.target.locate()
-	isCrowded := func() bool { return len(r.waiting) >= maxWaiting && !r.target.isPlaced() && !r.move.isUnderWay() }
-	if isFull := isCrowded() || !r.account.HasRoom(); isFull && at != r.absent { // no room to wait for the knocks, so assume that the door is open
+	isAtLimit := func() bool { return len(r.waiting) >= maxWaiting && !r.target.isPlaced() && !r.move.isUnderWay() }
+	if isFull := isAtLimit() || !r.account.HasRoom(); isFull && at != r.absent { // no room to wait for the knocks, so assume that the door is open
 		r.open, r.mayReturn = at, r.mayReturn && at == r.at
 		if r.flush() && r.pass(next) {
 			return
 		}
 	}
 	switch {
-	case r.over, isCrowded():
+	case r.over, isAtLimit():
 		r.giveUp(envelope)
 	case !r.account.HasRoom():
 		r.overflow(envelope)
