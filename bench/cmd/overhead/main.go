@@ -1,5 +1,5 @@
 // Overhead measures what an actor tree costs as a Pair, over the same tree on bare Proto.Actor. Both run in this process and take turns,
-// with TCP on loopback between the members. Across members, the bare side uses Proto.Actor's remote.
+// with TLS on loopback between the members. Across members, the bare side uses Proto.Actor's remote.
 package main
 
 import (
@@ -21,6 +21,7 @@ type options struct {
 	scale   float64
 	only    string
 	profile string
+	plain   bool
 }
 
 func main() {
@@ -29,6 +30,7 @@ func main() {
 	flag.Float64Var(&o.scale, "scale", 1, "multiplies the operations of a round")
 	flag.StringVar(&o.only, "only", "", "measure only the rows that contain this `text`")
 	flag.StringVar(&o.profile, "profile", "", "write a CPU profile to this file")
+	flag.BoolVar(&o.plain, "plain", false, "give the members no secret, and Proto.Actor's remote no TLS")
 	flag.Parse()
 	if err := run(o, os.Stdout); err != nil {
 		log.Fatal(err)
@@ -44,8 +46,8 @@ func run(o options, out io.Writer) (err error) {
 		return fmt.Errorf("-only %q: no row contains that", o.only)
 	}
 	var sides [2]side
-	for i, start := range []func() (side, error){startBare, startPair} {
-		if sides[i], err = start(); err != nil {
+	for i, start := range []func(isPlain bool) (side, error){startBare, startPair} {
+		if sides[i], err = start(o.plain); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, sides[i].stop()) }()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -45,6 +46,18 @@ var rows = []row{
 	{name: "`active.Call` on the same member, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.near.call) }},
 	{name: "`active.Call` from another member, 64 callers", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.call) }},
 	{name: "the same with a Go struct, beside bare protobuf", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.callWithStruct) }},
+	echoRow("4 kB", 4000, 6000), echoRow("100 kB", 100_000, 1000), echoRow("1 MB", 1_000_000, 128),
+}
+
+// echoRow has one caller, since Proto.Actor's remote loses its connection when a batch has over 4 MiB.
+func echoRow(name string, size, operations int) row {
+	large := wrapperspb.String(strings.Repeat("x", size))
+	return row{name: "a call and reply of " + name + " between members, 1 caller", operations: operations, play: func(s side, n int) (err error) {
+		for ; n > 0 && err == nil; n-- {
+			err = s.far.callWith(large)
+		}
+		return err
+	}}
 }
 
 func inBatches(n int, play func(n int) error) (err error) {
@@ -75,12 +88,14 @@ func (c client) order(msg any) error { return c.root.RequestFuture(c.to, msg, pa
 
 func (c client) request() error { return c.order(question) }
 
-// call is a RequestFuture on the bare side.
-func (c client) call() error {
+func (c client) call() error { return c.callWith(question) }
+
+// callWith is a RequestFuture on the bare side.
+func (c client) callWith(text *wrapperspb.StringValue) error {
 	if c.target == nil {
-		return c.request()
+		return c.order(text)
 	}
-	_, err := active.Call[*wrapperspb.StringValue](context.Background(), c.target, question)
+	_, err := active.Call[*wrapperspb.StringValue](context.Background(), c.target, text)
 	return err
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -32,12 +33,18 @@ type client struct {
 	target *active.Target // nil on the bare side
 }
 
-func startBare() (side, error) {
+func startBare(isPlain bool) (_ side, err error) {
+	var options []remote.ConfigOption
+	if !isPlain {
+		if options, err = withTLS(); err != nil {
+			return side{}, err
+		}
+	}
 	var roots [2]*actor.RootContext
 	var remotes [2]*remote.Remote
 	for i := range roots {
 		system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
-		roots[i], remotes[i] = system.Root, remote.NewRemote(system, remote.Configure("127.0.0.1", 0))
+		roots[i], remotes[i] = system.Root, remote.NewRemote(system, remote.Configure("127.0.0.1", 0, options...))
 		remotes[i].Start()
 	}
 	pid := roots[0].Spawn(treeProps)
@@ -59,7 +66,11 @@ applications: {tree: {}}
 groups: [{name: tree, members: [a, b], pair: {active: [tree]}}]
 `
 
-func startPair() (s side, err error) {
+func startPair(isPlain bool) (s side, err error) {
+	secret := ""
+	if !isPlain {
+		secret = rand.Text()
+	}
 	ports, err := porttest.Free(3)
 	if err != nil {
 		return s, err
@@ -72,7 +83,7 @@ func startPair() (s side, err error) {
 	var members []*node.Node
 	clients := map[string]client{}
 	for _, name := range []string{"a", "b", "w"} {
-		n, err := node.Start(node.Config{Name: name, Spec: what, Apps: apps, InMemory: true})
+		n, err := node.Start(node.Config{Name: name, Spec: what, Apps: apps, InMemory: true, Secret: secret})
 		if err != nil {
 			return s, err
 		}
