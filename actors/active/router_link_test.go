@@ -1,6 +1,7 @@
 package active_test
 
 import (
+	"context"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -10,6 +11,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/quota"
 	"github.com/gendac/gendac/behaviours/process"
 	"github.com/gendac/gendac/behaviours/process/actorstest"
@@ -58,4 +61,37 @@ func TestARouterKeepsWhatAFullLinkRefuses(t *testing.T) {
 			c.now.leave()
 		})
 	}
+}
+
+func TestALongBacklogComesBackOverAFullLink(t *testing.T) {
+	const backlog = 70_000
+	actorstest.Run(t, func(t *testing.T, here *actor.ActorSystem) {
+		there := actorstest.System()
+		here.ProcessRegistry.Address, there.ProcessRegistry.Address = "here:1", "there:1"
+		out, back := make(link, 2*backlog), narrowLink{make(link, 2*backlog), new(atomic.Bool)}
+		defer close(out)
+		defer close(back.link)
+		back.isFull.Store(true)
+		go out.deliver(process.Connect(there, back), "here:1")
+		go back.deliver(process.Connect(here, out), "there:1")
+		leaving := &departure.Departure{}
+		role := leavingRole{context.WithValue(t.Context(), departure.Key{}, leaving)}
+		shut := doors.Open(there, "till/app", 1, role, there.Root.Spawn(actor.PropsFromFunc(func(actor.Context) {})))
+		c, routers := &cluster{system: here, next: make(chan struct{})}, &active.Routers{}
+		defer routers.Close()
+		c.choose(&activation{epoch: 1})
+		router := active.New(here, "till/app", firstThere{c}, routers).Router()
+		for n := range backlog {
+			here.Root.Send(router, wrapperspb.Int64(int64(n)))
+		}
+		actorstest.Sleep(time.Second)
+		leaving.BeginDrain()
+		shut()
+		var got []int64
+		c.receive(2, func(msg any) { got = append(got, msg.(*wrapperspb.Int64Value).GetValue()) })
+		actorstest.Sleep(5 * time.Second)
+		if len(got) != backlog || !slices.IsSorted(got) {
+			t.Errorf("%d messages have reached the successor; in order: %v", len(got), slices.IsSorted(got))
+		}
+	})
 }
