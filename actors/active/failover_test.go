@@ -35,7 +35,7 @@ func TestACallToASilentMemberEndsWithTheFailover(t *testing.T) {
 			unread := make(link, 16)
 			process.Connect(here, unread)
 			c := &cluster{system: there, next: make(chan struct{}), now: &activation{epoch: 1}}
-			time.AfterFunc(time.Second, func() { c.choose(&activation{epoch: 2}) })
+			time.AfterFunc(950*time.Millisecond, func() { c.choose(&activation{epoch: 2}) })
 			began := time.Now()
 			_, err := active.Call[any](t.Context(), active.New(here, "till/app", succession{c, failsOver}, &active.Routers{}), &emptypb.Empty{})
 			if took := time.Since(began); took != want || !errors.Is(err, active.ErrUncertain) || len(unread) != 1 {

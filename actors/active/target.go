@@ -57,8 +57,9 @@ type Target struct {
 }
 
 type locatedDoor struct {
-	at  location
-	pid *actor.PID
+	at     location
+	pid    *actor.PID
+	isLost func() bool // nil for a door of this member, and without a cluster
 }
 
 // New returns the target for an instance, GROUP/APPLICATION or GROUP/COPY/APPLICATION. Its router is one of routers.
@@ -118,7 +119,10 @@ func (t *Target) present() (*locatedDoor, bool) {
 	}
 	known := t.latest.Load()
 	if known == nil || known.at != at {
-		known = &locatedDoor{at, t.doorAt(at)}
+		known = &locatedDoor{at: at, pid: t.doorAt(at)}
+		if cluster, knows := t.source.(ClusterFacts); knows && !process.IsLocal(t.system, known.pid) {
+			known.isLost = func() bool { return cluster.IsLost(at.epoch) }
+		}
 		t.latest.Store(known)
 	}
 	return known, true
@@ -138,7 +142,7 @@ func (t *Target) CallEncoded(ctx context.Context, call process.EncodedCall) (pro
 
 // Call asks the active instance, and returns its answer. It waits while nobody is active, and asks the next one if the first has left its
 // role before it handled the request. All of it takes at most as long as ctx says, or process.DefaultTimeout. A call whose
-// instance has failed over without an answer ends at once, with ErrUncertain.
+// instance has failed over without an answer ends within 100 ms, with ErrUncertain.
 //
 // An actor answers with ctx.Respond, and an app.App with process.Respond. Requests and replies that cross members are protobuf messages, or
 // types of process.RegisterTypes. Errors: ErrNobody; ErrUncertain, which is also process.ErrBadReply if the reply cannot be used; process.ErrUnsupported;
@@ -168,7 +172,7 @@ func attempt[R any](ctx context.Context, t *Target, req any) (reply R, err error
 	if !ok {
 		return reply, errElsewhere
 	}
-	reply, err = callDoor[R](ctx, t.system, t.source, door, req)
+	reply, err = callDoor[R](ctx, t.system, door, req)
 	if err == nil {
 		t.types.Note(reply)
 	} else {

@@ -59,8 +59,12 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 // call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
-	request := &Request{From: r.from(), Body: body, tally: r.counted().tally, hasAmpleTime: outcomes.IsAmple(within)}
-	routers.Send(r.plane.system, r.proc, r.to, &actor.MessageEnvelope{Message: request, Sender: r.me})
+	sent := &struct { // one allocation for both
+		request  Request
+		envelope actor.MessageEnvelope
+	}{request: Request{From: r.from(), Body: body, tally: r.counted().tally, hasAmpleTime: outcomes.IsAmple(within)}}
+	sent.envelope.Message, sent.envelope.Sender = &sent.request, r.me
+	routers.Send(r.plane.system, r.proc, r.to, &sent.envelope)
 	r.arm(within)
 }
 

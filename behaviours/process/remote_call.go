@@ -18,6 +18,9 @@ import (
 // made, or that member is stopping. It wraps ErrNodeDown.
 type UnsentError = protocol.UnsentError
 
+// An abandoning context gives a Call to another member its EncodedCall.Abandon. Package active has one.
+type abandoning interface{ Abandon() func() bool }
+
 func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, callError(to, req, err)
@@ -32,7 +35,11 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	}
 	s := p.slots.get()
 	defer p.slots.put(s)
-	out, err := p.exchangeRemote(ctx, s, remoteRequest{to: to, body: body, lent: buf}, p.patienceOf(ctx, EncodedCall{}))
+	var call EncodedCall
+	if watched, is := ctx.(abandoning); is {
+		call.Abandon = watched.Abandon()
+	}
+	out, err := p.exchangeRemote(ctx, s, remoteRequest{to: to, body: body, lent: buf}, p.patienceOf(ctx, call))
 	if err != nil {
 		return nil, callError(to, req, err)
 	}

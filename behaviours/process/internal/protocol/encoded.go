@@ -45,7 +45,7 @@ func (e Encoded) Decode() (proto.Message, error) {
 		return nil, fmt.Errorf("message of type %.200q: %w", e.Type, err)
 	}
 	msg := kind.New().Interface()
-	if err := proto.Unmarshal(e.Data, msg); err != nil {
+	if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(e.Data, msg); err != nil { // Merge saves the reset
 		return nil, fmt.Errorf("message of type %q: %w", e.Type, err)
 	}
 	return msg, nil
