@@ -90,7 +90,7 @@ func wrapMailbox(props *actor.Props, isForAll bool) {
 	produce := *producer
 	*producer = func() actor.Mailbox {
 		if produce == nil {
-			return &Cell{queue: unbounded(), startup: &primer{}, hasDefaultQueue: true}
+			return &Cell{queue: defaultMailbox(), startup: &primer{}, hasDefaultQueue: true}
 		}
 		queue := produce()
 		_, isCell := queue.(*Cell)
@@ -282,8 +282,8 @@ func (c *Cell) DeliverSystem(msg any) {
 // Deliver has the user's middleware and the actor handle a message, as they would without a Cell.
 func (c *Cell) Deliver(msg any) {
 	if c.isMiddleware {
+		defer c.setChain(*receiverChainOf(*c.props), true)
 		c.setMiddleware(false)
-		defer c.setMiddleware(true)
 	}
 	if c.phase != running {
 		defer c.recoverInStop(msg)
@@ -292,12 +292,15 @@ func (c *Cell) Deliver(msg any) {
 }
 
 func (c *Cell) setMiddleware(is bool) {
-	c.isMiddleware = is
-	chain := c.usersChain
 	if is {
-		chain = c.receiveNested
+		c.setChain(c.receiveNested, true)
+	} else {
+		c.setChain(c.usersChain, false)
 	}
-	*receiverChainOf(*c.props) = chain
+}
+
+func (c *Cell) setChain(chain actor.ReceiverFunc, isOwn bool) {
+	c.isMiddleware, *receiverChainOf(*c.props) = isOwn, chain
 }
 
 func (c *Cell) receiveNested(_ actor.ReceiverContext, envelope *actor.MessageEnvelope) {

@@ -8,10 +8,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 )
 
-var unbounded = actor.Unbounded()
-
 // hostMailbox is the type of all mailboxes of package actor, whatever their queue.
-var hostMailbox = reflect.TypeOf(unbounded())
+var hostMailbox = reflect.TypeOf(actor.Unbounded()())
 
 // A startup lets a queue take messages while its actor is being spawned. Proto.Actor registers the name before it connects the mailbox.
 type startup interface {

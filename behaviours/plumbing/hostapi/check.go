@@ -38,6 +38,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{reflect.TypeFor[persistence.Mixin](), "providerState", reflect.TypeFor[persistence.ProviderState]()},
 		{reflect.TypeFor[persistence.Mixin](), "name", reflect.TypeFor[string]()},
 		{reflect.TypeFor[eventstream.EventStream](), "subscriptions", reflect.TypeFor[[]*eventstream.Subscription]()},
+		{hostMailbox.Elem(), "userMailbox", reflect.TypeFor[userQueue]()},
 		{context, "self", reflect.TypeFor[*actor.PID]()},
 		{context, "props", reflect.TypeFor[*actor.Props]()},
 	}
@@ -51,9 +52,14 @@ func contextType(system *actor.ActorSystem) (found reflect.Type) {
 	return found
 }
 
+// areSameInterface compares by their methods, since a private interface has no name here.
+func areSameInterface(a, b reflect.Type) bool {
+	return a != nil && a.Kind() == reflect.Interface && b.Kind() == reflect.Interface && a.Implements(b) && b.Implements(a)
+}
+
 func checkFields(fields []hostField) error {
 	for _, f := range fields {
-		if have, _ := f.owner.FieldByName(f.name); have.Type != f.want {
+		if have, _ := f.owner.FieldByName(f.name); have.Type != f.want && !areSameInterface(have.Type, f.want) {
 			return fmt.Errorf("this version of Proto.Actor is not supported: %v has no field %s of type %v; build with github.com/asynkron/protoactor-go %s",
 				f.owner, f.name, f.want, supportedHosts)
 		}
