@@ -9,6 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/ctxext"
 
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -151,8 +152,8 @@ func (a *treeActor) progress() {
 }
 
 // giveWay waits while the member's heartbeats need the processors, if the message is work. An actor whose lease has ended only stops, and does
-// so at once. It returns the time, which the check of the lease need not read again.
-func (a *treeActor) giveWay(msg any) time.Time {
+// so at once. It returns monotonic.Now, which the check of the lease need not read again.
+func (a *treeActor) giveWay(msg any) time.Duration {
 	lane := &a.guard.tree.lane
 	now, isOpen := lane.Look()
 	if !isOpen && a.isWork(msg) && !a.guard.isCutOff() {
@@ -160,10 +161,15 @@ func (a *treeActor) giveWay(msg any) time.Time {
 		lane.Wait()
 		a.progress()
 		a.givesWay.Store(false)
-		now = time.Now()
+		now = monotonic.Now()
 	}
-	a.turnBegan.Store(int64(now.Sub(a.guard.tree.born)))
+	a.turnBegan.Store(int64(now - a.guard.tree.born))
 	return now
+}
+
+// turnAge returns the time since the beginning of the actor's latest message.
+func (a *treeActor) turnAge() time.Duration {
+	return monotonic.Now() - a.guard.tree.born - time.Duration(a.turnBegan.Load())
 }
 
 // isWork is false for the messages by which actors start and stop, and for those of a supervisor. A failover waits for them.

@@ -200,7 +200,7 @@ func (b *backlog) hasOwing(such func(*queue) bool) (has bool) {
 // as long as the role: it has run for the whole drain timeout already, or the actor has never been idle since the start.
 func (b *backlog) waitsFor(q *queue) bool {
 	a := q.actor
-	began := a.guard.tree.born.Add(time.Duration(a.turnBegan.Load()))
+	began := time.Now().Add(-a.turnAge())
 	isEndless := a.isRestless.Load() || time.Since(began) >= b.guard.role().departure.DrainTimeout
 	switch {
 	case q.turn == nil && q.taken > q.finished: // the actor handles a stray

@@ -1,9 +1,12 @@
 package app
 
 import (
+	"time"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -13,9 +16,13 @@ const heldOffHeader = "gendac-held-off"
 // claim reports whether a front may have a message, which has otherwise gone back through the door or was refused. The stamp is either the
 // given one or in the header, and claim takes it off.
 func (g *mailGuard) claim(envelope *actor.MessageEnvelope, stamp departure.Stamp) bool {
-	g.stamps.Lock()
-	defer g.stamps.Unlock()
-	if stamp.Ticket == 0 {
+	return g.claimAt(envelope, stamp, monotonic.Now())
+}
+
+func (g *mailGuard) claimAt(envelope *actor.MessageEnvelope, stamp departure.Stamp, now time.Duration) bool {
+	if stamp.Ticket == 0 { // a message of the shortcut has an envelope of its own
+		g.stamps.Lock()
+		defer g.stamps.Unlock()
 		stamp = departure.TakeStamp(envelope)
 	}
 	if stamp.Ticket == 0 { // the message has come by another way, or another worker has claimed it
@@ -23,7 +30,7 @@ func (g *mailGuard) claim(envelope *actor.MessageEnvelope, stamp departure.Stamp
 	}
 	leaving := &g.role().departure
 	leaving.Meter.Begin()
-	if !g.serves() {
+	if !g.servesAt(now) {
 		leaving.Close() // the controller may not know yet that the lease has ended
 	}
 	call, _ := envelope.Message.(*process.Request)
@@ -67,12 +74,12 @@ func (g *mailGuard) passTo(proc actor.Process, pid *actor.PID, isRouter bool, en
 }
 
 // keepsOut reports whether a front has sent a message back. For a call, it tells Request.Take of a backlog behind the front.
-func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope) bool {
+func (a *treeActor) keepsOut(envelope *actor.MessageEnvelope, now time.Duration) bool {
 	g := a.guard
 	if _, isCall := envelope.Message.(*process.Request); isCall {
 		g.calls.Tally().LookBehind(g.tree.longestMailbox)
 	}
-	return !g.claim(envelope, a.postedStamp(envelope))
+	return !g.claimAt(envelope, a.postedStamp(envelope), now)
 }
 
 // refuseLate refuses a message that has come after the role. A refusal is not refused in its turn.

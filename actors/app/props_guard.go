@@ -12,6 +12,7 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/actors/plumbing/handover"
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/plumbing/outcome"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -73,17 +74,18 @@ func frontOf(role *Context) *actor.PID {
 
 func (g *mailGuard) role() *Context { return g.entry.Load().role }
 
-// serves reports whether the tree takes messages from outside. A standby does so until it is stopped, also while it is being promoted.
-func (g *mailGuard) serves() bool {
+// servesAt reports whether the tree takes messages from outside. A standby does so until it is stopped, also while it is being promoted.
+// Now is monotonic.Now, as below.
+func (g *mailGuard) servesAt(now time.Duration) bool {
 	role := g.role()
-	hasRole := role.Role() == Standby || role.Active()
+	hasRole := role.Role() == Standby || role.acting.Load() && role.entry.Lease.HoldsAt(role.entry.Term, now)
 	return hasRole && !g.tree.has(stopping) && g.failure() == nil
 }
 
 // isCutOff reports whether a successor may run.
-func (g *mailGuard) isCutOff() bool { return g.isCutOffAt(time.Now()) }
+func (g *mailGuard) isCutOff() bool { return g.isCutOffAt(monotonic.Now()) }
 
-func (g *mailGuard) isCutOffAt(now time.Time) bool {
+func (g *mailGuard) isCutOffAt(now time.Duration) bool {
 	return g.tree.has(abandoned) || leaseEndedAt(g.role(), now)
 }
 

@@ -90,13 +90,13 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 
 // receiveAutomatic takes a message that protoactor answers or unpacks by itself. A Touch and the end of PubSub's batch carry no work, and
 // are answered without the role too. Any other is work.
-func (a *treeActor) receiveAutomatic(msg, body any, now time.Time) {
+func (a *treeActor) receiveAutomatic(msg, body any, now time.Duration) {
 	_, isTouch := body.(*actor.Touch)
 	_, isBatch := body.(actor.MessageBatch)
 	_, isAnswered := body.(actor.AutoRespond)
 	envelope, hasEnvelope := msg.(*actor.MessageEnvelope)
 	mayHaveStamp := hasEnvelope && a.isFront()
-	if isTouch && mayHaveStamp && !a.guard.claim(envelope, a.postedStamp(envelope)) {
+	if isTouch && mayHaveStamp && !a.guard.claimAt(envelope, a.postedStamp(envelope), now) {
 		return
 	}
 	endsDelivery := isBatch && isAnswered
@@ -108,11 +108,11 @@ func (a *treeActor) receiveAutomatic(msg, body any, now time.Time) {
 }
 
 // receiveWork gives a plain actor that takes calls their bodies. A message without an envelope has not come through the door.
-func (a *treeActor) receiveWork(msg, body any, now time.Time) {
+func (a *treeActor) receiveWork(msg, body any, now time.Duration) {
 	envelope, hasEnvelope := msg.(*actor.MessageEnvelope)
 	call, isCall := body.(*process.Request)
 	switch b := a.guard.tree.backlog.Load(); {
-	case hasEnvelope && a.isFront() && a.keepsOut(envelope):
+	case hasEnvelope && a.isFront() && a.keepsOut(envelope, now):
 	case b != nil && !process.IsInternal(body) && b.skips(a, msg):
 		refuse(a.guard.tree.system, a.pid, actor.WrapEnvelope(msg))
 	case !a.mayWork(body, now):
@@ -141,10 +141,10 @@ func (a *treeActor) isSoleTop() bool {
 }
 
 // mayWork is false for the front once the role has ended, and for every actor once a successor may run.
-func (a *treeActor) mayWork(msg any, now time.Time) bool {
+func (a *treeActor) mayWork(msg any, now time.Duration) bool {
 	g := a.guard
 	if a.isFront() && !process.IsInternal(msg) {
-		return g.serves()
+		return g.servesAt(now)
 	}
 	return !g.isCutOffAt(now) || defersStop(a.ctx.Actor())
 }

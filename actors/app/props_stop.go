@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/actors/internal/departure"
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/plumbing/routers"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -191,8 +192,8 @@ func awaitLeaseEnd(ctx context.Context, role *Context) {
 	<-ctx.Done()
 }
 
-func leaseEnded(role *Context) bool { return leaseEndedAt(role, time.Now()) }
+func leaseEnded(role *Context) bool { return leaseEndedAt(role, monotonic.Now()) }
 
-func leaseEndedAt(role *Context, now time.Time) bool {
+func leaseEndedAt(role *Context, now time.Duration) bool {
 	return role.entry.Role == Active && role.entry.Lease != nil && !role.entry.Lease.HoldsAt(role.entry.Term, now)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/plumbing/sched"
 	"github.com/gendac/gendac/behaviours/process"
 )
@@ -18,7 +19,7 @@ import (
 type tree struct {
 	system *actor.ActorSystem
 	lane   sched.Lane
-	born   time.Time
+	born   time.Duration // a monotonic.Now
 	empty  chan struct{} // closed when the tree is halted and all its actors have ended
 
 	phase   atomic.Uint32 // a treePhase; halted is reached with mu held
@@ -37,7 +38,7 @@ type tree struct {
 
 func newTree(system *actor.ActorSystem) *tree {
 	return &tree{
-		system: system, lane: sched.Lane{Gate: process.GateOf(system)}, born: time.Now(), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
+		system: system, lane: sched.Lane{Gate: process.GateOf(system)}, born: monotonic.Now(), empty: make(chan struct{}), stirred: make(chan struct{}, 1),
 		actors: map[*actor.PID]*treeActor{}, fronts: map[*actor.PID]*treeActor{},
 	}
 }
@@ -131,7 +132,7 @@ func (t *tree) longestMailbox() int {
 		}
 		t.busiest.Store(found)
 	}
-	if found.actor == nil || time.Since(t.born)-time.Duration(found.actor.turnBegan.Load()) >= blockedAfter {
+	if found.actor == nil || found.actor.turnAge() >= blockedAfter {
 		return 0
 	}
 	return found.actor.backlog()

@@ -18,6 +18,8 @@ package lease
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 )
 
 // A Term numbers the unbroken periods in which a lease is held. It never decreases, and zero is never held.
@@ -26,6 +28,7 @@ type Term uint64
 type holding struct {
 	term    Term
 	until   time.Time
+	endsAt  time.Duration // until, or a moment earlier, on the clock of package monotonic
 	slept   time.Duration // how long the machine had been suspended when the member asked for it
 	allowed time.Duration // a longer suspend ends it
 	lapsed  bool          // a reader has seen the end
@@ -72,7 +75,7 @@ func (l *Lease) GrantAllowing(now, until time.Time, slept, allowed time.Duration
 		if !until.After(now) || !was.lapsed && !until.After(was.until) {
 			return was.term
 		}
-		next := &holding{term: was.term, until: until, slept: slept, allowed: allowed}
+		next := &holding{term: was.term, until: until, endsAt: monotonic.Now() + time.Until(until), slept: slept, allowed: allowed}
 		if was.lapsed || !now.Before(was.until) {
 			next.term++
 		}
@@ -94,16 +97,14 @@ func (l *Lease) Current() (Term, time.Time) {
 // Holds reports whether work that began under term may act at this instant. Once it has returned false for a granted term, it never
 // returns true for that term again.
 func (l *Lease) Holds(term Term) bool {
-	if held := l.held.Load(); held.isOf(term) && time.Until(held.until) > 0 { // time.Now would read the wall clock too
-		return true
-	}
-	return l.holds(term, time.Now)
+	held := l.held.Load() // before the clock: see holds
+	return held.isOf(term) && monotonic.Now() < held.endsAt || l.holds(term, time.Now)
 }
 
-// HoldsAt is Holds for a caller that has read the clock just now. Programs have no use for it.
-func (l *Lease) HoldsAt(term Term, now time.Time) bool {
+// HoldsAt is Holds for a caller that has read gendac's own clock just now. Programs have no use for it.
+func (l *Lease) HoldsAt(term Term, now time.Duration) bool {
 	held := l.held.Load()
-	return held.isOf(term) && now.Before(held.until) || l.holds(term, time.Now)
+	return held.isOf(term) && now < held.endsAt || l.holds(term, time.Now)
 }
 
 func (h *holding) isOf(term Term) bool { return h != nil && term != 0 && h.term == term && !h.lapsed }

@@ -78,6 +78,8 @@ type Departure struct {
 	hasShortcut atomic.Bool
 	inMailbox   atomic.Int32 // the door's messages that the instance has yet to pass on
 
+	door    sync.Mutex // held, before mu, while a message passes the door, so that the end of the role comes behind it
+	_       [cacheLine]byte
 	mu      sync.Mutex // guards the fields below; last, so that senders do not write the cache line of phase
 	inbox   inbox
 	calls   callers[process.From]
@@ -107,6 +109,7 @@ func (d *Departure) BeginDrain() { d.advance(Draining) }
 func (d *Departure) Close() { d.advance(Closed) }
 
 func (d *Departure) advance(next Phase) {
+	d.door.Lock()
 	d.mu.Lock()
 	was := d.Phase()
 	if was == Draining && next == Closed {
@@ -119,6 +122,7 @@ func (d *Departure) advance(next Phase) {
 		defer d.returning.Done()
 	}
 	d.mu.Unlock()
+	d.door.Unlock()
 	d.Meter.stop()
 	for _, m := range unseen { // without the lock, since a refusal or a dead letter may run user code
 		sendBack(m.envelope, m.stamp)

@@ -28,7 +28,7 @@ type unseen struct {
 }
 
 // keptCapacity is the size up to which the array of an empty queue is used again.
-const keptCapacity = 256
+const keptCapacity = 1024
 
 func (b *inbox) takeThrough(ticket uint64) {
 	if ticket <= b.claimed {
@@ -73,15 +73,17 @@ func (d *Departure) AllowShortcut() { d.hasShortcut.Store(true) }
 // Accept gives a message to the tree, or else to relay, which must not block. The instance calls Relayed for what it gets from relay.
 // Accept returns false if the door is not open.
 func (d *Departure) Accept(envelope any, stamp Stamp, relay func(Stamp)) bool {
-	d.mu.Lock() // held throughout, so that the end of the role comes behind the message
-	defer d.mu.Unlock()
+	d.door.Lock()
+	defer d.door.Unlock()
 	if d.Phase() != Open {
 		return false
 	}
 	if _, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); isCall || stamp.Number != 0 {
+		d.mu.Lock()
 		d.inbox.issued++
 		stamp.Ticket = d.inbox.issued
 		d.inbox.unseen = append(d.inbox.unseen, unseen{envelope, stamp})
+		d.mu.Unlock()
 	}
 	mayOvertake := d.inMailbox.Load() > 0
 	if !d.hasShortcut.Load() || mayOvertake || !d.Tree().Post(envelope, stamp) {

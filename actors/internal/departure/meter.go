@@ -2,13 +2,15 @@ package departure
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"github.com/gendac/gendac/behaviours/plumbing/quota"
 )
 
 // A Meter has the sizes of the messages that have passed a door and wait in mailboxes. A message does not carry its size, so:
 //
-//  1. When an actor begins a message that it knows to be the door's, the oldest size is released.
+//  1. When an actor begins a message that it knows to be the door's, the oldest size is due to be released. A later Add or a recount does
+//     that, so the actor and its senders share no lock.
 //  2. A mailbox or a router may drop a message, and one without a stamp may look like any other. So before a message is refused, the
 //     meter keeps only as many of the latest sizes as the mailboxes have messages.
 //
@@ -21,7 +23,17 @@ type Meter struct {
 	sizes   []int64 // the sizes that wait begin at head, the oldest first
 	head    int
 	charged int // counts all messages so far
+
+	_     [cacheLine]byte
+	begun atomic.Int64 // the sizes that are due to be released
+	_     [cacheLine]byte
 }
+
+// cacheLine keeps what an actor writes for each message apart from what its senders write.
+const cacheLine = 64
+
+// Add releases what is due after settleEvery messages, and at each one of settleBytes.
+const settleEvery, settleBytes = 64, 16 << 10
 
 // A Queued tree says how many messages wait at the actors that get the door's. It may count other messages too.
 type Queued interface{ Waiting() int }
@@ -54,15 +66,17 @@ func (m *Meter) Add(size int64) {
 		m.sizes = append(m.sizes, size)
 		m.charged++
 		m.Charge(size)
+		if m.charged%settleEvery == 0 || size >= settleBytes {
+			m.settle()
+		}
 	}
 }
 
 // Begin says that one of the door's messages waits no more.
-func (m *Meter) Begin() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.releaseOldest(1)
-}
+func (m *Meter) Begin() { m.begun.Add(1) }
+
+// settle is called with mu held.
+func (m *Meter) settle() { m.releaseOldest(int(m.begun.Swap(0))) }
 
 // keepLatest calls waiting without the lock, since a mailbox may be the user's.
 func (m *Meter) keepLatest(waiting func() int) {
@@ -73,6 +87,7 @@ func (m *Meter) keepLatest(waiting func() int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	kept += m.charged - before
+	m.settle()
 	m.releaseOldest(len(m.sizes) - m.head - kept)
 }
 

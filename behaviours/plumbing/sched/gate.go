@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 )
 
 // A Gate stands before the handlers of one member. The zero value holds nothing back until Protect is called.
@@ -40,10 +42,7 @@ type Gate struct {
 	strain Strain
 }
 
-var processStart = time.Now()
-
-// clock reads only the monotonic clock, which costs half of time.Now.
-func clock() int64 { return int64(time.Since(processStart)) }
+func clock() int64 { return int64(monotonic.Now()) }
 
 // Protect switches the gate on. The function returns the cluster's present lease time, and must not block.
 func (g *Gate) Protect(lease func() time.Duration) {

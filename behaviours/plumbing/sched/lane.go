@@ -17,10 +17,10 @@ type Lane struct {
 	first sync.Mutex
 }
 
-// Look reports whether Wait would return at once, and returns the time that it has read.
-func (l *Lane) Look() (now time.Time, isOpen bool) {
+// Look reports whether Wait would return at once, and returns the monotonic.Now that it has read.
+func (l *Lane) Look() (now time.Duration, isOpen bool) {
 	at := clock()
-	return processStart.Add(time.Duration(at)), l.Gate.isOpenAt(at) && l.hold.Load() == nil
+	return time.Duration(at), l.Gate.isOpenAt(at) && l.hold.Load() == nil
 }
 
 // Wait returns when a handler may begin.
