@@ -28,7 +28,7 @@ type (
 		member  Member
 		refused bool
 	}
-	// provenEnd says that nothing of a process runs any more that is known to be gone.
+	// provenEnd says that nothing of a process runs any more.
 	provenEnd struct{ member Member }
 	// linkSilent says that nothing was heard of a linked peer since then. It is told only to groups that may hibernate.
 	linkSilent struct {

@@ -87,8 +87,9 @@ func inspectProgress(p *Peer, progress tracker.Progress) {
 	}
 }
 
-// inspectContact adds when a member was heard last: by a leader every member, by others their leader.
+// inspectContact adds whether a member is gone, and when it was heard last: by a leader every member, by others their leader.
 func (c *core) inspectContact(p *Peer) {
+	p.IsGone = c.peers.knownEnd(p.Member) != nil
 	if c.rounds == nil {
 		if p.Member == c.members.memberOf(c.leader) {
 			p.LastContact = c.shown.leaderHeard

@@ -62,11 +62,8 @@ func (c *core) linkDown(who Member, refused bool) {
 		p.lost, p.gone = c.now, p.gone || refused
 		c.peers.presented[who.Name] = p
 	}
-	if refused && !c.peers.refused[who] {
-		if !c.peers.left[who] { // else its end was reported
-			c.reportDown(who, ErrGone)
-		}
-		c.peers.refused[who] = true
+	if refused {
+		c.noteGone(who)
 	}
 	if c.node == nil {
 		return
@@ -82,6 +79,25 @@ func (c *core) linkDown(who Member, refused bool) {
 			why = ProcessGone
 		}
 		c.suspectLeader(why)
+	}
+}
+
+// noteGone records that a process has ended, and reports that once.
+func (c *core) noteGone(who Member) {
+	if c.peers.knownEnd(who) == nil {
+		c.reportDown(who, ErrGone)
+	}
+	c.peers.refused[who] = true
+}
+
+// takeProvenEnd records that nothing of a process runs any more. A leader also lists one that it has never met, because the view shows
+// the proof only for a listed process.
+func (c *core) takeProvenEnd(who Member) {
+	c.noteGone(who)
+	c.peers.ended[who], c.shown.stale = true, true
+	if c.rounds != nil && !c.members.isMember(who) && !c.isThinMember(who) {
+		c.rounds.grantor.Retire(room.Member(who))
+		c.rounds.grantor.ListAsRetired(room.Member(who))
 	}
 }
 

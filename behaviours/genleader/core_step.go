@@ -40,7 +40,7 @@ func (c *core) take(ev event) {
 	case linkDown:
 		c.linkDown(ev.member, ev.refused)
 	case provenEnd:
-		c.peers.ended[ev.member], c.shown.stale = true, true
+		c.takeProvenEnd(ev.member)
 	case received:
 		if c.rounds != nil && c.rounds.grantor.Spoke(c.moment(), room.Member(ev.from)) {
 			c.hurry()

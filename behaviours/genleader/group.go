@@ -198,6 +198,10 @@ func (g *Group) Leave(ctx context.Context) error {
 	}
 }
 
+// ProvenEnd is Hub.ProvenEnd for this group alone, and also for a process that this member has never been linked to. Call it on the
+// leader, in each term.
+func (g *Group) ProvenEnd(who Member) { g.tell(provenEnd{who}) }
+
 // mayHibernate says whether this member may hibernate: somebody else watches its links, and nobody needs leases.
 func (g *Group) mayHibernate() bool { return g.hub != nil && !g.cfg.Leases }
 

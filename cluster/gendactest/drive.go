@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"sync"
@@ -27,6 +28,7 @@ type drive struct {
 	kept    genleader.Stored
 	image   []byte
 	number  disk.Number
+	ended   map[uint64]bool   // the notes of its processes, by incarnation: see memberguard.Note
 	stalled time.Time         // until when no write ends
 	slow    time.Duration     // what each write takes; zero unless a fault slows it down
 	owner   *mountedDrive     // the latest process
@@ -70,6 +72,28 @@ func (d *drive) stall(last time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.stalled = later(d.stalled, time.Now().Add(last))
+}
+
+// note records whether a process is proven to have ended. A member in memory has no drive, and keeps nothing.
+func (d *drive) note(incarnation uint64, hasEnded bool) {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.ended == nil {
+		d.ended = map[uint64]bool{}
+	}
+	d.ended[incarnation] = hasEnded
+}
+
+// formersOf implements assembly.Config.Formers.
+func (d *drive) formersOf(incarnation uint64) map[uint64]bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	formers := maps.Clone(d.ended)
+	delete(formers, incarnation)
+	return formers
 }
 
 // driveOf returns the disk of a member, which is empty at first; nil in memory.

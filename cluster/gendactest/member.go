@@ -101,6 +101,9 @@ func (r *run) start(name string, file *spec.Spec) error {
 		MayReplace:     program.MayReplace,
 		NewIncarnation: func(now time.Time) uint64 { return incarnation(now, number) },
 	}
+	if m.drive != nil {
+		cfg.Formers = func() map[uint64]bool { return m.drive.formersOf(m.self.Incarnation) }
+	}
 	if r.wallError != nil {
 		cfg.WallError = func() time.Duration { return r.wallError(name) }
 	}
@@ -154,6 +157,7 @@ func (m *Member) assemble() error {
 		return err
 	}
 	m.self.Incarnation = m.core.Incarnation()
+	m.drive.note(m.self.Incarnation, false)
 	if err := m.core.Connect(transport{m}); err != nil {
 		return err
 	}
@@ -171,8 +175,16 @@ func (m *Member) hooks() assembly.Hooks {
 		Alarms:  func() []admin.Alarm { return nil },
 		Leaving: func(context.Context) { m.run.judgeExit(m) },
 		Closing: func(context.Context) func() { return func() {} },
-		Closed:  func(context.Context, bool) { m.system.Shutdown() },
+		Closed:  m.closed,
 	}
+}
+
+// closed implements assembly.Hooks.Closed.
+func (m *Member) closed(_ context.Context, stopped bool) {
+	if stopped && !m.dead.Load() {
+		m.drive.note(m.self.Incarnation, true)
+	}
+	m.system.Shutdown()
 }
 
 // observeAgent records the failures of applications, which the judge cannot see from outside: a failed check, ctx.Fail, ctx.End.
@@ -216,6 +228,7 @@ const (
 func (m *Member) die(how exit) bool {
 	if how == provenDead {
 		m.proven.Store(true)
+		m.drive.note(m.self.Incarnation, true)
 	}
 	for p := m; p != nil && how == poweredOff; p = p.before {
 		p.proven.Store(true)

@@ -4,10 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io/fs"
 	"log/slog"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/plumbing/procguard"
 	"github.com/gendac/gendac/cluster/internal/assembly"
 	"github.com/gendac/gendac/cluster/internal/control/laststop"
 	"github.com/gendac/gendac/cluster/internal/control/memberguard"
@@ -26,7 +29,7 @@ func (n *Node) startGuard() (seal string) {
 	secret := memberguard.NewSecret()
 	g, err := memberguard.Start(memberguard.Config{
 		Self: model.Member{Name: n.cfg.Name, Incarnation: n.core.Incarnation()}, Cluster: n.cfg.Spec.Cluster, Secret: secret, TLS: n.cfg.TLS,
-		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram, StateDir: n.cfg.guardDir.Path,
+		Within: n.cfg.Spec.Timing.StartAfter.Std(), Logger: n.cfg.Logger, Program: n.cfg.GuardProgram, StateDir: n.cfg.guardDir.Path, Note: n.note,
 	})
 	if err != nil {
 		n.cfg.Logger.Warn("no guard beside this member: if it is killed, its units wait for its lease", slog.Any("err", err))
@@ -36,15 +39,48 @@ func (n *Node) startGuard() (seal string) {
 	return remoting.SealOf(secret)
 }
 
-// dismissGuard ends the guard. Where something may still run, it stays for as long as that may act: the process may end before.
-// It also stays to report a survivor.
+// notesName is the folder of the data directory that has a memberguard.Note for each of the latest processes.
+const notesName = "gendac.ended"
+
+// newNote returns the note of a process that has opened its data directory; zero if it has none.
+func newNote(cfg *Config, incarnation uint64) memberguard.Note {
+	if cfg.DataDir == "" {
+		return ""
+	}
+	var note memberguard.Note
+	dir, err := filepath.Abs(filepath.Join(cfg.DataDir, notesName)) // the program may change its working directory
+	if err == nil {
+		note, err = memberguard.NewNote(dir, incarnation)
+	}
+	if err != nil {
+		cfg.Logger.Warn("the ends of this member's processes are not noted, so a restart of all members waits for their leases", slog.Any("err", err))
+	}
+	return note
+}
+
+// noteOwnEnd proves the end of a member whose instances have all stopped, unless it leaves a command running in maintenance.
+func noteOwnEnd(note memberguard.Note, log *slog.Logger) {
+	ledger, err := procguard.Ledger()
+	leavesNothing := errors.Is(err, procguard.ErrUnsupported) || (err == nil && procguard.Sweep(ledger, time.Now()))
+	if !leavesNothing {
+		return
+	}
+	if err := note.MarkEnded(); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		log.Warn("the end of this process is not noted, so a restart of all members waits for its lease", slog.Any("err", err))
+	}
+}
+
+// dismissGuard ends the guard, and leaves the proof in its place. Where something may still run, the guard stays for as long as that
+// may act: the process may end before. It also stays to report a survivor.
 func (n *Node) dismissGuard(stopped bool) {
 	switch {
-	case n.guard == nil:
 	case n.survivors.anyListens(): // nobody else could report the service
 	case stopped:
-		n.guard.Close()
-	default:
+		noteOwnEnd(n.note, n.cfg.Logger)
+		if n.guard != nil {
+			n.guard.Close()
+		}
+	case n.guard != nil:
 		time.AfterFunc(n.core.Specification().Spec.Timing.StartAfter.Std(), n.guard.Close)
 	}
 }

@@ -51,6 +51,7 @@ type Node struct {
 	system    *actor.ActorSystem // its own, or Config.System
 	remoting  *remoting.Remoting
 	guard     *memberguard.Guard // nil: there is none
+	note      memberguard.Note   // of this process
 	log       *tail.Lines
 	telemetry *recorder.Recorder
 	session   member.Session
@@ -107,7 +108,7 @@ func Start(cfg Config) (*Node, error) {
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memory.Limit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
 		Lenient: lenientSpecifications(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
-		IsSystemShared: cfg.System != nil,
+		IsSystemShared: cfg.System != nil, Formers: func() map[uint64]bool { return n.note.Formers() },
 	})
 	if err := n.assemble(); err != nil {
 		n.core.Abort(err)
@@ -159,6 +160,7 @@ func (n *Node) assemble() error {
 	if err := n.core.Load(storage); err != nil {
 		return err
 	}
+	n.note = newNote(&n.cfg, n.core.Incarnation())
 	seal := n.startGuard()
 	self := n.cfg.identity()
 	n.remoting, err = remoting.Start(n.system, remoting.Config{

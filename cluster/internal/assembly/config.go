@@ -44,6 +44,7 @@ type Config struct {
 	Now             func() time.Time                                                   // the wall clock
 	WallError       func() time.Duration                                               // nil outside a simulation: see clustertime.New
 	NewIncarnation  func(time.Time) uint64                                             // see genleader.NewIncarnation
+	Formers         func() (hasEnded map[uint64]bool)                                  // see memberguard.Note.Formers; may be nil
 	Logger          *slog.Logger
 	Hooks           Hooks
 

@@ -144,6 +144,9 @@ func (n *Member) Watch() {
 	go n.files.watch()
 	go n.trial.run()
 	go n.Groups.Watch()
+	if n.cfg.Formers != nil {
+		go watchFormers(n)
+	}
 	if n.cfg.Open != nil {
 		go n.seekAdmission()
 	}
@@ -213,6 +216,7 @@ func (n *Member) Start() error {
 	planning := leader.Config{
 		Own: firstVersion(&n.cfg), Dict: n.dict, Records: n.records, View: n.group.View, Withhold: n.group.Withhold, Placement: n.cfg.Placement, Fence: n.cfg.Fence,
 		FenceReadsGroup: n.cfg.FenceReadsGroup,
+		ProvenEnd:       n.group.ProvenEnd,
 		Recheck:         true,
 		Logger:          n.cfg.Logger,
 		Started:         func(pid *actor.PID) { n.leaderPID.Store(pid) },

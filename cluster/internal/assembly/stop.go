@@ -60,6 +60,8 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			recordStop(ctx, n)
 		}
 		var unstopped error
+		var writing context.Context
+		var endWriting context.CancelFunc
 		if errors.Is(reason, ErrRemoved) {
 			unstopped = windDownRemoved(ctx, n, version)
 			if _, listed := n.Specification().Spec.Members[n.cfg.Name]; listed && !n.roster.toldToStop.Load() {
@@ -68,18 +70,21 @@ func (n *Member) stop(ctx context.Context, force bool, reason error) error {
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(context.Background(), leaveWithin)
 			defer cancel()
+			writing, endWriting = context.WithCancel(ctx)
 		} else {
+			writing, endWriting = untilMajorityIsGone(ctx, n)
 			unstopped = windDown(ctx, n)
 		}
+		defer endWriting()
 		if unstopped != nil {
 			problems = append(problems, unstopped)
 		} else {
-			leading.awaitHistory(ctx, n)
+			leading.awaitHistory(writing, n)
 			if n.released.Load() {
 				giveUpLateVotes(ctx, n.Groups.Running(), n.cfg.Logger)
 			}
-			n.trial.withdraw(ctx)
-			n.cfg.Hooks.Leaving(ctx)
+			n.trial.withdraw(writing)
+			n.cfg.Hooks.Leaving(writing)
 			n.releaseClaim(ctx)
 			problems = append(problems, n.Groups.Leave(ctx), n.group.Leave(ctx))
 			n.transport.Part(ctx)

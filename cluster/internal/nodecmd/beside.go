@@ -83,9 +83,7 @@ func (f nodeFlags) greeter(log *slog.Logger, stderr io.Writer) *slog.Logger {
 
 // sayReady logs where the member can be called once it is in service, and until then what it waits for.
 func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger, stderr io.Writer) {
-	var advice slog.Attr
 	if f.shared != "" {
-		advice = slog.String("do", "start the program again in further terminals; or, to start afresh, stop it and remove "+string(f.shared))
 		log.Info("starting, for development on this machine; for production give --discovery consul",
 			slog.String("member", f.name), slog.String("directory", n.DataDir()))
 	}
@@ -97,7 +95,7 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger,
 			f.sayChanged(log, err)
 			hasToldOfTypes = true
 		case time.Now().After(complainAt):
-			log.Warn("not ready; a majority of the servers must run", slog.String("member", f.name), slog.Any("reason", err), advice)
+			f.sayNotReady(log, err, n.Status().Leader != "")
 			complainAt = time.Now().Add(complainEvery)
 		}
 		select {
@@ -128,6 +126,19 @@ func (f nodeFlags) sayReady(ctx context.Context, n *node.Node, log *slog.Logger,
 	if call := f.program.FirstCall(n.Admin()); isAtTerminal && call != "" {
 		fmt.Fprintln(stderr, "try:", call) // the log would escape its quotes
 	}
+}
+
+// sayNotReady logs what the member waits for. A leader shows that a majority runs, and then neither further processes nor a fresh start help.
+func (f nodeFlags) sayNotReady(log *slog.Logger, reason error, hasLeader bool) {
+	if hasLeader {
+		log.Warn("not ready", slog.String("member", f.name), slog.Any("reason", reason))
+		return
+	}
+	var advice slog.Attr
+	if f.shared != "" {
+		advice = slog.String("do", "start the program again in further terminals; or, to start afresh, stop it and remove "+string(f.shared))
+	}
+	log.Warn("not ready; a majority of the servers must run", slog.String("member", f.name), slog.Any("reason", reason), advice)
 }
 
 // sayChanged logs that the program does not fit the stored state. Only in development may that simply be removed.

@@ -96,8 +96,9 @@ type Stop struct {
 	Drain time.Duration
 }
 
-// Props spawns the agent. It takes LeaseEnded, Lapsed, Renumbered, Proven and Stop. After Stop it ends with process.ErrNormal, which promises that
-// no instance runs any more, heard or not, or with ErrNotStopped, which names those that may.
+// Props spawns the agent. It takes LeaseEnded, Lapsed, Renumbered, Proven, FormersEnded, Stop and MajorityGone.
+// After Stop it ends with process.ErrNormal, which promises that no instance runs any more, heard or not, or with ErrNotStopped,
+// which names those that may.
 func (cfg Config) Props() *actor.Props {
 	return process.Props(func(ctx actor.Context) process.Machine[*agent, event, effect] {
 		h := &shell{

@@ -40,6 +40,7 @@ type agent struct {
 	// fileIn is Config.FileIn.
 	fileIn            func(*store.Specification) string
 	formerEnd         crashloop.End   // see store.MemberRecord.FormerEnd
+	formersEnded      []uint64        // see store.MemberRecord.Ended
 	lapse             store.Lapse     // the latest
 	joinedAt          uint64          // see store.MemberRecord.JoinedAt; zero until the member has caught up
 	program           *record.Program // of this member
@@ -154,6 +155,12 @@ func step(a *agent, ev event) (*agent, []effect) {
 		a.takeFindings(ev)
 	case Lapsed:
 		a.lapse, a.news = store.Lapse(ev), a.spec != nil
+	case FormersEnded:
+		a.formersEnded, a.news = ev, a.spec != nil
+	case MajorityGone:
+		if a.phase == leaving {
+			a.shutDown()
+		}
 	case Proven:
 		a.takeProof(ev)
 	case probeDue:

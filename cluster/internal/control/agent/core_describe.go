@@ -14,10 +14,16 @@ type Lapsed store.Lapse
 
 func (Lapsed) event() {}
 
+// FormersEnded tells the agent the value of store.MemberRecord.Ended.
+type FormersEnded []uint64
+
+func (FormersEnded) event() {}
+
 // describe says of this member by which specification it runs.
 func (a *agent) describe() {
 	a.news = false
 	record := store.MemberRecord{Member: a.self, Digest: a.spec.Digest, Version: a.spec.Number, Odd: a.odd, Program: a.program, FormerEnd: a.formerEnd, Lapse: a.lapse}
+	record.Ended = a.formersEnded
 	if a.file != nil {
 		record.File, record.JoinedAt = *a.file, cmp.Or(a.joinedAt, a.spec.Number)
 	}

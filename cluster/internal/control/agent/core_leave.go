@@ -8,6 +8,11 @@ import (
 	"github.com/gendac/gendac/cluster/model"
 )
 
+// MajorityGone tells an agent after Stop that no leader can name successors, so it waits for no handover.
+type MajorityGone struct{}
+
+func (MajorityGone) event() {}
+
 // depart tells the leader that this member is about to leave, and serves on meanwhile: what is active here is handed over as
 // in a switchover.
 func (a *agent) depart(ev stop) {

@@ -29,6 +29,8 @@ type Config struct {
 	View    func() genleader.View // tests hold the actor up in it
 	// Withhold has the group give these members no leases, for as long as this member leads in that term; nil: it cannot.
 	Withhold func(term uint64, members []genleader.Member)
+	// ProvenEnd is genleader.Group.ProvenEnd; nil: the proofs in members' records are not used.
+	ProvenEnd func(genleader.Member)
 	// FenceReadsGroup says whether a command depends on its group. Groups share the runs of any other; nil: of all.
 	FenceReadsGroup func(command []string) bool
 	// Fence runs a group's command against a lost member, and returns once nothing of it can act for the group. It has to end with ctx.
@@ -114,6 +116,10 @@ func (h *shell) perform(ctx actor.Context, e effect) {
 		h.cancel = process.After(ctx, time.Until(e.at), woken{})
 	case withhold:
 		h.withhold(e)
+	case provenEnd:
+		if h.ProvenEnd != nil {
+			h.ProvenEnd(genleader.Member(e.member))
+		}
 	case fence:
 		wanted, cancel := context.WithCancel(context.Background())
 		h.fences[e.run] = cancel

@@ -31,6 +31,7 @@ type leader struct {
 	arrivals  arrivals
 	comeback  comeback
 	proof     awaitedProof
+	formers   formers
 	orders    map[model.Unit]store.Order // that the dictionary has, or had last
 	erasures  []store.Order              // erased orders that the dictionary has told of, until they are forgotten
 	said      map[model.Member]store.MemberRecord
@@ -98,6 +99,7 @@ func step(l *leader, ev event) (*leader, []effect) {
 		l.stepAside()
 		l.term, l.house = ev.term, true
 		l.roll = rollCall{until: ev.now.Add(l.spec.Spec.Timing.Election.Std()), answered: map[model.Member]bool{}}
+		l.beginFormers()
 	}
 	l.self, l.listedAfter = ev.leader, ev.listedAfter
 	l.timeOutages(&ev)
@@ -105,6 +107,7 @@ func step(l *leader, ev event) (*leader, []effect) {
 		l.fenced(what)
 	}
 	l.meet(ev.facts, ev.now)
+	l.passOnEnds()
 	switch what := ev.what.(type) {
 	case written:
 		l.settle(what, ev.now)
@@ -156,6 +159,7 @@ func (l *leader) learn(changes *store.Changes) {
 			delete(l.said, r.Member) // it says so last, or it was made to: see store.Forget
 			delete(l.heard, r.Member)
 		}
+		l.formers.note(r)
 		l.house = true
 	}
 	for _, w := range changes.Wishes {

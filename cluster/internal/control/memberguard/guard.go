@@ -21,6 +21,8 @@
 // that succeeds or is confirmed, or SIGTERM comes. It also tells the others of each osproc.Survivor, and stays until that no longer listens or
 // the member is back.
 //
+// The guard also leaves the proof in the member's data directory, since no other member may be running: see Note.
+//
 // The others believe the proof by a secret: the member has told them its seal in each hello (remoting.SealOf), and nobody but the guard has the
 // secret itself. A guard that says nothing costs the lease, as if there was none. So it does when the machine dies, when the guard is killed with
 // the member, or when a child of the member lives on.
@@ -74,6 +76,8 @@ type Config struct {
 	Program string `json:"-"`
 	// StateDir is osproc.Config.StateDir of the member's commands. Empty: the guard tells nobody of services that outlive them.
 	StateDir string
+	// Note is where the guard leaves its proof for the member's next process.
+	Note Note
 }
 
 // NewSecret returns one that nobody can guess.

@@ -71,7 +71,7 @@ func run() int {
 	return 0
 }
 
-// proveEnd tells the other members that nothing of the member runs any more, if that is so in time.
+// proveEnd tells the other members and the next process that nothing of the member runs any more, if that is so in time.
 func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 	who := c.who
 	// The first sweep kills processes that have lost their own guard and would hold the pipe. The others wait longer for a member
@@ -91,6 +91,7 @@ func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 	case <-time.After(time.Until(until)):
 		return
 	}
+	_ = who.Note.MarkEnded() // else a restart of all members waits for the lease
 	others := maps.Clone(c.peers)
 	delete(others, who.Self.Name)
 	telling, stop := context.WithTimeout(context.Background(), max(time.Until(until), tryWithin(c.lease)))

@@ -46,6 +46,10 @@ type MemberRecord struct {
 
 	FormerEnd crashloop.End `json:"former_end,omitempty"` // how the member's process before this one has ended
 	Lapse     Lapse         `json:"lapse,omitzero"`       // the latest; release 0.8 tells none
+
+	// Ended are former incarnations of the member of which nothing runs any more, by the notes in its data directory. Release 0.8 neither
+	// tells nor reads them.
+	Ended []uint64 `json:"ended,omitempty"`
 }
 
 // A Lapse is a time without a renewal of a member's lease, in which that lease has run out.

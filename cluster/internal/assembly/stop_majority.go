@@ -1,0 +1,48 @@
+package assembly
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/gendac/gendac/behaviours/genleader"
+	"github.com/gendac/gendac/cluster/internal/control/agent"
+)
+
+// lookForMajorityEvery is also how long a member's list of voters may lag behind the goodbye of one that has passed its vote on.
+const lookForMajorityEvery = 200 * time.Millisecond
+
+// untilMajorityIsGone returns a context for the writes of a stop. It ends when so many voters have ended that nothing can be stored.
+// The agent then stops its instances, since no leader can name their successors.
+func untilMajorityIsGone(ctx context.Context, n *Member) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		for wasGone := false; ; {
+			in, err := n.group.Inspect(ctx)
+			isGone := err == nil && isMajorityGone(in)
+			if isGone && wasGone {
+				n.tell(&n.agentPID, agent.MajorityGone{})
+				return
+			}
+			wasGone = isGone
+			select {
+			case <-time.After(lookForMajorityEvery):
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return ctx, cancel
+}
+
+// isMajorityGone reports whether the voters that may still run are no majority. A silent voter may answer again in time for a handover.
+func isMajorityGone(in genleader.Inspection) bool {
+	gone := 0
+	for _, peer := range in.Peers {
+		if peer.IsGone && slices.Contains(in.Voters, peer.Member) {
+			gone++
+		}
+	}
+	return gone > 0 && 2*gone >= len(in.Voters)
+}
