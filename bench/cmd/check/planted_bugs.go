@@ -39,6 +39,12 @@ var plantedBugs = []plantedBug{
 		wrong: "case h.leaseOver(now) && h.Latest != (model.Member{}):",
 	},
 	{
+		name: "leases: a restart proves that the former process has ended", by: defaultSite,
+		file:  "cluster/internal/assembly/formers.go",
+		right: "return !hasEnded[incarnation] })",
+		wrong: "return false })",
+	},
+	{
 		name: "leases: a grant needs no majority", by: randomSplits,
 		file:  "behaviours/genleader/internal/leases/core_grantor.go",
 		right: "return s.round < confirmed ||",
