@@ -8,7 +8,6 @@ import (
 
 	"github.com/gendac/gendac/behaviours/plumbing/buffers"
 	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
-	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 )
 
 // Ask is Call for actors: it sends req and does not wait. The request keeps its order among the caller's other messages
@@ -105,7 +104,7 @@ func (p *plane) askRemote(a *asker, to *actor.PID, req any, timeout time.Duratio
 		a.tell(outcome{err: fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)})
 		return
 	}
-	body, buf, err := protocol.EncodePayload(req)
+	body, buf, err := encodePayload(req)
 	if err != nil {
 		gotypes.UsesOf(p.system).NoteFailure(err)
 		a.tell(outcome{err: fmt.Errorf("process: call to %s: %w", to, err)})

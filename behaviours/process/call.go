@@ -108,7 +108,11 @@ func replyOf[R any](to *actor.PID, req any, out outcome) (R, error) {
 	}
 	reply, ok := out.value.(R)
 	if !ok && (out.value != nil || reflect.TypeFor[R]().Kind() != reflect.Interface) {
-		return zero, fmt.Errorf("%w: call of %T to %s: want %v, got %T", ErrBadReply, req, to.GetId(), reflect.TypeFor[R](), out.value)
+		got := fmt.Sprintf("%T", out.value)
+		if answer, isError := out.value.(error); isError {
+			got = fmt.Sprintf("the error %q", answer)
+		}
+		return zero, fmt.Errorf("%w: call of %T to %s: want %v, got %s", ErrBadReply, req, to.GetId(), reflect.TypeFor[R](), got)
 	}
 	return reply, nil
 }

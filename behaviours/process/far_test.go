@@ -375,3 +375,26 @@ func FuzzArrived(f *testing.F) {
 type mute struct{}
 
 func (mute) Carry(string, []byte) error { return nil }
+
+func TestAnErrorCrossesMembersAsAMessage(t *testing.T) {
+	runFar(t, func(t *testing.T, _ *world, a, b *actor.ActorSystem) {
+		pid := b.Root.Spawn(actor.PropsFromFunc(func(ctx actor.Context) {
+			if ctx.Sender() != nil {
+				ctx.Respond(fmt.Errorf("no: %w", errOurs))
+			}
+		}))
+		for _, from := range []*actor.ActorSystem{b, a} {
+			to := actor.NewPID(pid.GetAddress(), pid.GetId())
+			ofFuture, errFuture := from.Root.RequestFuture(to, text("?"), time.Second).Result()
+			ofCall, errCall := process.Call[any](t.Context(), from, to, text("?"))
+			for _, reply := range []any{ofFuture, ofCall} {
+				if got, _ := reply.(error); errors.Join(errFuture, errCall) != nil || !errors.Is(got, errOurs) || got.Error() != "no: our own" {
+					t.Errorf("from %s: %v; %v, %v", from.Address(), reply, errFuture, errCall)
+				}
+			}
+			if _, err := process.Call[int](t.Context(), from, to, text("?")); !errors.Is(err, process.ErrBadReply) || !strings.Contains(err.Error(), "no: our own") {
+				t.Errorf("from %s, for a number: %v", from.Address(), err)
+			}
+		}
+	})
+}

@@ -28,7 +28,7 @@ func (p *plane) callRemote(ctx context.Context, to *actor.PID, req any) (any, er
 	if p.connection.Load() == nil {
 		return nil, fmt.Errorf("%w: call of %T to %s: %w", ErrNodeDown, req, to, errNoCarrier)
 	}
-	body, buf, err := protocol.EncodePayload(req)
+	body, buf, err := encodePayload(req)
 	if err != nil {
 		gotypes.UsesOf(p.system).NoteFailure(err)
 		return nil, fmt.Errorf("process: call to %s: %w", to, err)

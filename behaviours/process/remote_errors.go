@@ -11,6 +11,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/gendac/gendac/behaviours/plumbing/gotypes"
+	"github.com/gendac/gendac/behaviours/process/internal/protocol"
 	"github.com/gendac/gendac/behaviours/process/internal/wire"
 )
 
@@ -137,6 +139,30 @@ func errorOf(f *wire.Failure) error {
 		}
 	}
 	return &RemoteError{Text: f.GetText(), codes: f.GetCodes(), ending: Ending(f.GetEnding())}
+}
+
+// A carriedError is an error that is sent as a message, as by ctx.Respond(err).
+type carriedError struct{ err error }
+
+const carriedErrorName = "process.error"
+
+// Carried implements Carried.
+func (m carriedError) Carried() (as string, body any) { return carriedErrorName, failureOf(m.err) }
+
+func init() {
+	CarryAs(carriedErrorName, func(body any) any {
+		failure, _ := body.(*wire.Failure)
+		return errorOf(failure)
+	})
+}
+
+// encodePayload is protocol.EncodePayload. An error whose type is not declared crosses as the error of a call does.
+func encodePayload(msg any) (protocol.Payload, *[]byte, error) {
+	payload, buf, err := protocol.EncodePayload(msg)
+	if sent, isError := msg.(error); isError && errors.Is(err, gotypes.ErrUndeclared) {
+		return protocol.EncodePayload(carriedError{sent})
+	}
+	return payload, buf, err
 }
 
 // ErrorOf implements protocol.Local.

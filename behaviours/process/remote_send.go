@@ -50,7 +50,7 @@ func (f *remoteProcess) send(pid *actor.PID, envelope any, number uint64, kind q
 		return errNoCarrier
 	}
 	header, msg, sender := actor.UnwrapEnvelope(envelope)
-	body, buf, err := protocol.EncodePayload(msg)
+	body, buf, err := encodePayload(msg)
 	if err != nil {
 		return err
 	}

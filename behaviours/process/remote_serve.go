@@ -62,7 +62,7 @@ func (m *remoteCaller) answer(seq uint64, out outcome) (isSent bool, err error) 
 	if out.err != nil {
 		return m.peer().Fail(seq, out.err), out.err
 	}
-	reply, buf, err := protocol.EncodePayload(out.value)
+	reply, buf, err := encodePayload(out.value)
 	if err != nil {
 		gotypes.UsesOf(m.peer().System()).NoteFailure(err)
 		return m.answer(seq, outcome{err: badReply(err)})

@@ -14,7 +14,7 @@ import (
 //
 // A value arrives as a value, and a pointer as a pointer, whichever the example is. They travel as JSON, under the name of the package and
 // the type. To keep that name when the type is renamed or moves, give it one with entity.Register. Strings, []byte, bool, int, int64, uint64
-// and float64 are registered already, and so are the messages of entities. A field may hold an *actor.PID: see PublicPID.
+// and float64 are registered already, and so are the messages of entities. An error of any other type arrives as a *RemoteError. A field may hold an *actor.PID: see PublicPID.
 //
 // RegisterTypes panics for a type that would arrive changed, because it has an unexported field, a channel, a function or an interface with
 // methods. The tag `json:"-"` leaves such a field out. A value in a field of type any is checked when it is sent.
