@@ -8,7 +8,7 @@ import (
 )
 
 // A message from outside passes the instance's mailbox, so that a user's mailbox or dispatcher can block only the instance. If the top actor
-// has Proto.Actor's defaults for both, the door posts to it directly.
+// has the defaults for both, the door posts to it directly.
 
 // OnlyRelays tells the controller that no user code stands between the instance and the tree. A type that embeds the App lacks this method.
 func (*actorApp) OnlyRelays() bool { return true }
@@ -18,6 +18,9 @@ type posted struct {
 	envelope actor.MessageEnvelope
 	stamp    departure.Stamp
 }
+
+// Contents implements hostapi.Parcel.
+func (p *posted) Contents() *actor.MessageEnvelope { return &p.envelope }
 
 // Post implements departure.Tree.
 func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {

@@ -48,6 +48,20 @@ var (
 // FinishesStops implements hostapi.SelfStarting. With WithMailbox the actor may be a plain one, whose stop this mailbox does not follow.
 func (m *mailbox) FinishesStops() bool { return m.foreign == nil }
 
+// IsDefault implements hostapi.SelfStarting.
+func (m *mailbox) IsDefault() bool {
+	_, isOwn := m.dispatcher.(dispatcher)
+	return isOwn && m.foreign == nil
+}
+
+// contentsOf returns a message as it was sent.
+func contentsOf(msg any) any {
+	if parcel, is := msg.(hostapi.Parcel); is {
+		return parcel.Contents()
+	}
+	return msg
+}
+
 // PostUserMessage queues a message. An exit signal does not wait behind messages.
 func (m *mailbox) PostUserMessage(msg any) {
 	if exit, ok := msg.(*Exited); ok {
@@ -166,7 +180,8 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 		}
 		msg = signal.exit
 	}
-	switch body := actor.UnwrapEnvelopeMessage(msg).(type) {
+	sent := contentsOf(msg)
+	switch body := actor.UnwrapEnvelopeMessage(sent).(type) {
 	case *actor.Touch:
 		if !m.probed(body) {
 			m.touches = append(m.touches, msg)
@@ -175,7 +190,7 @@ func (m *mailbox) InvokeUserMessage(msg any) {
 	default:
 		m.handled++
 		m.fed = true
-		m.last = typeOf(msg)
+		m.last = typeOf(sent)
 		m.MessageInvoker.InvokeUserMessage(msg)
 	}
 	m.answerTouches(a)
@@ -263,6 +278,7 @@ func (m *mailbox) answerTouches(a alive) {
 
 // refuse reports a message that came too late, to its sender or as a dead letter.
 func refuse(l *life, msg any) {
+	msg = contentsOf(msg)
 	switch body := actor.UnwrapEnvelopeMessage(msg).(type) {
 	case *Request:
 		l.refuse(body)

@@ -125,6 +125,14 @@ type SelfStarting interface {
 	actor.Mailbox
 	// FinishesStops reports whether it makes the other repairs of a Cell too.
 	FinishesStops() bool
+	// IsDefault is Cell.IsDefault.
+	IsDefault() bool
+}
+
+// A Parcel is a message in a wrapper of the Interceptor. It is posted only to a Cell whose IsDefault is true.
+type Parcel interface {
+	// Contents returns the message with its envelope.
+	Contents() *actor.MessageEnvelope
 }
 
 // CellOf returns the Cell of an actor, for Attach. Call it in OnInit. If a spawn function has replaced the mailbox, it returns a Cell that is
@@ -157,8 +165,13 @@ func (c *Cell) ownProps(ctx Context) {
 	}
 }
 
-// IsDefault reports, after the spawn, whether the actor has Proto.Actor's default mailbox and dispatcher. A post then runs no user code.
-func (c *Cell) IsDefault() bool { return c.hasDefaultQueue && c.hasDefaultDispatcher }
+// IsDefault reports, after the spawn, whether the user has left the actor's mailbox and dispatcher alone. A post then runs no user code.
+func (c *Cell) IsDefault() bool {
+	if own, is := c.queue.(SelfStarting); is {
+		return own.IsDefault()
+	}
+	return c.hasDefaultQueue && c.hasDefaultDispatcher
+}
 
 var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
 
