@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/behaviours/genserver"
 )
 
 const (
@@ -44,6 +45,8 @@ var rows = []row{
 	{name: "`Send` to `Router()` from another member", operations: 100_000, play: func(s side, n int) error { return inBatches(n, s.far.send) }},
 	{name: "`RequestFuture` on the same member, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.near.request) }},
 	{name: "`active.Call` on the same member, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.near.call) }},
+	{name: "a call to a server at the top, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.server.callServer) }},
+	{name: "`RequestFuture` to a pool at the top, 64 callers", operations: 100_000, play: func(s side, n int) error { return together(n, s.pool.request) }},
 	{name: "`active.Call` from another member, 64 callers", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.call) }},
 	{name: "the same with a Go struct, beside bare protobuf", operations: 30_000, play: func(s side, n int) error { return together(n, s.far.callWithStruct) }},
 	echoRow("4 kB", 4000, 6000), echoRow("100 kB", 100_000, 1000), echoRow("1 MB", 1_000_000, 128),
@@ -96,6 +99,15 @@ func (c client) callWith(text *wrapperspb.StringValue) error {
 		return c.order(text)
 	}
 	_, err := active.Call[*wrapperspb.StringValue](context.Background(), c.target, text)
+	return err
+}
+
+// callServer is a genserver.Call on the bare side.
+func (c client) callServer() error {
+	if c.target != nil {
+		return c.call()
+	}
+	_, err := genserver.Call[*wrapperspb.StringValue](context.Background(), c.root.ActorSystem(), c.to, question)
 	return err
 }
 

@@ -23,8 +23,9 @@ const patience = time.Minute
 
 // A side is the running tree, with a client on its own member and one on another.
 type side struct {
-	near, far client
-	stop      func() error
+	near, far    client
+	server, pool client // each is on the member of its own pair
+	stop         func() error
 }
 
 type client struct {
@@ -49,6 +50,7 @@ func startBare(isPlain bool) (_ side, err error) {
 	}
 	pid := roots[0].Spawn(treeProps)
 	s := side{near: client{root: roots[0], to: pid}, far: client{root: roots[1], to: actor.NewPID(pid.GetAddress(), pid.GetId())}}
+	s.server, s.pool = client{root: roots[0], to: roots[0].Spawn(serverProps)}, client{root: roots[0], to: roots[0].Spawn(poolProps)}
 	s.stop = func() error {
 		for _, r := range remotes {
 			r.Shutdown(false)
@@ -62,8 +64,11 @@ const pairSpec = `
 cluster: overhead
 timing: {election: 5s, lease: 10s, start_after: 13s}
 members: {a: {addr: "127.0.0.1:%d"}, b: {addr: "127.0.0.1:%d"}, w: {addr: "127.0.0.1:%d", witness: true}}
-applications: {tree: {}}
-groups: [{name: tree, members: [a, b], pair: {active: [tree]}}]
+applications: {tree: {}, server: {}, pool: {}}
+groups:
+  - {name: tree, members: [a, b], pair: {active: [tree]}}
+  - {name: server, members: [a, b], pair: {active: [server]}}
+  - {name: pool, members: [a, b], pair: {active: [pool]}}
 `
 
 func startPair(isPlain bool) (s side, err error) {
@@ -79,34 +84,49 @@ func startPair(isPlain bool) (s side, err error) {
 	if err != nil {
 		return s, err
 	}
-	apps := program.Program{Groups: []program.Group{program.Pair("tree", treeProps)}}.Registry()
-	var members []*node.Node
-	clients := map[string]client{}
+	groups := []program.Group{program.Pair("tree", treeProps), program.Pair("server", serverProps), program.Pair("pool", poolProps)}
+	members := map[string]*node.Node{}
 	for _, name := range []string{"a", "b", "w"} {
-		n, err := node.Start(node.Config{Name: name, Spec: what, Apps: apps, InMemory: true, Secret: secret})
-		if err != nil {
+		cfg := node.Config{Name: name, Spec: what, Apps: program.Program{Groups: groups}.Registry(), InMemory: true, Secret: secret}
+		if members[name], err = node.Start(cfg); err != nil {
 			return s, err
 		}
-		target, err := n.Active("tree")
-		if err != nil {
-			return s, err
-		}
-		members, clients[name] = append(members, n), client{target.System().Root, target.Router(), target}
 	}
-	s.far, s.stop = clients["w"], func() error { return stopAll(members) }
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	if _, err := active.Call[any](ctx, s.far.target, question); err != nil {
+	s.stop = func() error { return stopAll(members) }
+	for group, near := range map[string]*client{"tree": &s.near, "server": &s.server, "pool": &s.pool} {
+		if *near, err = clientAtActive(members, group); err != nil {
+			return s, err
+		}
+	}
+	if s.far, err = clientOf(members["w"], "tree"); err != nil {
 		return s, err
-	}
-	for now := range s.far.target.Follow(ctx) {
-		s.near = clients[now.Member]
-		break
 	}
 	return s, s.far.request()
 }
 
-func stopAll(members []*node.Node) (err error) {
+func clientOf(n *node.Node, group string) (client, error) {
+	target, err := n.Active(group)
+	if err != nil {
+		return client{}, err
+	}
+	return client{target.System().Root, target.Router(), target}, nil
+}
+
+// clientAtActive waits until a group answers, and returns a client on its member.
+func clientAtActive(members map[string]*node.Node, group string) (client, error) {
+	far, err := clientOf(members["w"], group)
+	if err != nil {
+		return client{}, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	if _, err := active.Call[any](ctx, far.target, question); err != nil {
+		return client{}, err
+	}
+	return clientOf(members[far.target.Activation().Member], group)
+}
+
+func stopAll(members map[string]*node.Node) (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for _, n := range members {

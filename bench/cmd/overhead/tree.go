@@ -4,9 +4,11 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/router"
 	"google.golang.org/protobuf/types/known/emptypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/gendac/gendac/behaviours/genserver"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -23,6 +25,23 @@ type greeting struct{ Text string }
 func init() { process.RegisterTypes(greeting{}, stream(0), grow(0), prune{}) }
 
 var treeProps = actor.PropsFromProducer(func() actor.Actor { return &top{} })
+
+// A pool and a server answer every request with itself.
+var (
+	poolProps = router.NewRoundRobinPool(4, actor.WithFunc(func(c actor.Context) {
+		if text, is := c.Message().(*wrapperspb.StringValue); is {
+			c.Respond(text)
+		}
+	}))
+	serverProps = genserver.Props(func() genserver.Server { return server{} })
+)
+
+type server struct{ genserver.Defaults }
+
+// HandleCall implements genserver.Server.
+func (server) HandleCall(_ *genserver.Context, _ genserver.From, req any) genserver.Return {
+	return genserver.Reply(req)
+}
 
 type top struct {
 	notes  int64
