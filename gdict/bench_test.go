@@ -107,6 +107,18 @@ func BenchmarkApplyStoreWatched(b *testing.B) {
 	}
 }
 
+// BenchmarkApplyStoreBesideWatches is the same with 10,000 watches of other keys.
+func BenchmarkApplyStoreBesideWatches(b *testing.B) {
+	d, keys := filled(b, 1000)
+	for i := range 10_000 {
+		defer d.Watch(fmt.Sprint("sessions/", i, "/")).Close()
+	}
+	cmd := encodeOp(store{key: []byte(keys[0]), value: make([]byte, 40)})
+	for index := uint64(1001); b.Loop(); index++ {
+		d.apply(index, 1, cmd)
+	}
+}
+
 func BenchmarkSnapshot(b *testing.B) {
 	d, _ := filled(b, 100_000)
 	b.ReportAllocs()

@@ -68,7 +68,7 @@ type dictionary struct {
 	log     replica    // what the log has come to; now is its state, for readers
 	changes []change   // room for those of one step
 	news    []waiting  // of the batch that is being applied
-	watches map[*Watch]struct{}
+	watches watchSet
 	behind  []*Watch // those that go on after a revision which this member has not come to
 	past    history
 	feed    feed
@@ -79,7 +79,7 @@ type dictionary struct {
 func New(options ...Option) *Dict {
 	s := settingsOf(options)
 	s.layout = cmp.Or(s.layout, entitydata.None)
-	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, watches: make(map[*Watch]struct{}), past: newHistory(), feed: newFeed(s.layout)}}
+	d := &Dict{dictionary: &dictionary{limits: s.limits, functions: s.functions, past: newHistory(), feed: newFeed(s.layout)}}
 	d.layout, d.log.edits.layout = s.layout, s.layout
 	d.log.state = emptyState()
 	if s.thin {

@@ -1,5 +1,7 @@
 package gdict
 
+import "slices"
+
 // A snapshotDiff is what watches see when a snapshot takes the place of the changes between two states: their
 // difference. It takes time in proportion to what they watch, so it is made before the group's turn, for the watches
 // there are, and the turn only hands it over.
@@ -26,10 +28,7 @@ func (l *snapshotDiff) step(prefix string) []waiting {
 func (d *Dict) diffTo(to state) *snapshotDiff {
 	l := newSnapshotDiff(*d.now.Load(), to)
 	d.mu.Lock()
-	prefixes := make([]string, 0, len(d.watches))
-	for w := range d.watches {
-		prefixes = append(prefixes, w.prefix)
-	}
+	prefixes := slices.Collect(d.watches.prefixes())
 	d.mu.Unlock()
 	for _, prefix := range prefixes {
 		l.step(prefix)

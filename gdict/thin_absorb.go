@@ -2,7 +2,6 @@ package gdict
 
 import (
 	"errors"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -36,11 +35,7 @@ func (b *behaviour) Wants() []byte {
 	for _, key := range f.set.Held {
 		wants.Held = append(wants.Held, []byte(key))
 	}
-	watched := map[string]bool{}
-	for w := range d.watches {
-		watched[w.prefix] = true
-	}
-	for _, prefix := range slices.Sorted(maps.Keys(watched)) {
+	for _, prefix := range slices.Sorted(d.watches.prefixes()) {
 		wants.Watched = append(wants.Watched, []byte(prefix))
 	}
 	return marshal(wants)
@@ -120,10 +115,14 @@ func (d *Dict) tellCoverage(changes []change) {
 // dropReleased gives up the parts that nobody has pinned. d.mu is held.
 func (d *Dict) dropReleased() {
 	f := d.thin
-	for _, id := range slices.Sorted(maps.Keys(f.pins)) {
-		if f.pins[id].users > 0 || f.staged != nil {
-			continue
+	var released []uint64
+	for id, pin := range f.pins {
+		if pin.users == 0 && f.staged == nil {
+			released = append(released, id)
 		}
+	}
+	slices.Sort(released)
+	for _, id := range released {
 		part, _ := f.set.Part(id)
 		f.set = f.set.Without(id)
 		delete(f.pins, id)

@@ -167,7 +167,7 @@ func (d *Dict) newWatch(prefix string, options []WatchOption) *Watch {
 // admitWatch registers w for later changes. If the dictionary has ended, w ends. d.mu is held.
 func (d *Dict) admitWatch(w *Watch) {
 	if d.ended == nil {
-		d.watches[w] = struct{}{}
+		d.watches.add(w)
 	} else {
 		w.end(d.ended)
 	}
@@ -224,7 +224,7 @@ func (w *Watch) Close() {
 		w.advanceThrough()
 		w.over = true
 		w.mu.Unlock()
-		delete(w.dict.watches, w)
+		w.dict.watches.remove(w)
 		w.dict.behind = slices.DeleteFunc(w.dict.behind, func(other *Watch) bool { return other == w })
 		w.dict.mu.Unlock()
 		close(w.stop)

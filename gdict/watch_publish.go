@@ -11,7 +11,7 @@ import (
 func (d *Dict) publish(news []waiting) {
 	d.past.add(news)
 	d.feed.add(news, d.log.state.rev)
-	for len(news) > 0 && len(d.watches) > 0 {
+	for len(news) > 0 && !d.watches.isEmpty() {
 		n := 1
 		for n < len(news) && news[n].at == news[0].at {
 			n++
@@ -51,11 +51,11 @@ func (d *Dict) catchUp() {
 }
 
 func (d *Dict) tell(step []waiting) {
-	for w := range d.watches {
+	d.watches.concerned(step, func(w *Watch) {
 		if !w.push(step) {
-			delete(d.watches, w)
+			d.watches.remove(w)
 		}
-	}
+	})
 }
 
 // jump tells the history and the watches that a snapshot has taken the place of the changes between two states. Watches
@@ -64,20 +64,20 @@ func (d *Dict) jump(l *snapshotDiff) {
 	from, to := l.from, l.to
 	d.past.jump(to.rev)
 	d.feed.jump()
-	for w := range d.watches {
+	for w := range d.watches.all {
 		// The difference does not say when a key was erased, so a reader that is ahead of this member may have seen it
 		// already. A reader that is ahead of the snapshot has seen all of it.
 		ahead := w.since > from.rev
 		if ahead && w.since < to.rev || !ahead && w.every > 0 && from.rev != to.rev {
 			w.finish(&CompactedError{Rev: max(from.rev, w.since), Oldest: to.rev})
-			delete(d.watches, w)
+			d.watches.remove(w)
 			d.behind = slices.DeleteFunc(d.behind, func(other *Watch) bool { return other == w })
 		}
 	}
 	d.catchUp()
-	for w := range d.watches {
+	for w := range d.watches.all {
 		if !w.push(l.step(w.prefix)) {
-			delete(d.watches, w)
+			d.watches.remove(w)
 		}
 	}
 }
@@ -90,10 +90,10 @@ func (d *Dict) end(reason error) {
 	if reason == nil {
 		d.ended = ErrEnded
 	}
-	for w := range d.watches {
+	for w := range d.watches.all {
 		w.finish(d.ended)
 	}
-	clear(d.watches)
+	d.watches = watchSet{}
 	if d.thin != nil && !isClosed(d.thin.ended) {
 		close(d.thin.ended)
 	}

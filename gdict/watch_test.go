@@ -145,7 +145,7 @@ func TestCloseReleasesTheWatch(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if n := len(d.watches); n != 0 {
+	if n := len(d.watches.byPrefix); n != 0 {
 		t.Fatalf("%d watches remain", n)
 	}
 }
