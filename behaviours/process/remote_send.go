@@ -76,8 +76,9 @@ func (f *remoteProcess) send(pid *actor.PID, envelope any, number uint64, kind q
 
 // ReportLoss logs a message that was not sent, and makes a dead letter of it. It may run user code.
 func (f *remoteProcess) ReportLoss(pid *actor.PID, envelope any, why error) {
-	if _, isRefusal := actor.UnwrapEnvelopeMessage(envelope).(*actor.DeadLetterResponse); errors.Is(why, ErrUnsupported) && !isRefusal {
-		f.unsendable(pid, why)
+	if errors.Is(why, ErrUnsupported) { // a mistake of the program
+		f.system.Logger().Error("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
+		gotypes.UsesOf(f.system).NoteFailure(why)
 	}
 	if errors.Is(why, quota.ErrLinkFull) {
 		if overflow := QuotaOf(f.system).CountDrop(pid.GetAddress()); overflow.Refused == 1 {
@@ -86,15 +87,6 @@ func (f *remoteProcess) ReportLoss(pid *actor.PID, envelope any, why error) {
 	}
 	f.system.Logger().Debug("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
 	f.system.DeadLetter.SendUserMessage(pid, envelope)
-}
-
-// unsendable reports a message that cannot cross members, which is a mistake of the program. A future that waits for the message fails.
-func (f *remoteProcess) unsendable(pid *actor.PID, why error) {
-	f.system.Logger().Error("message not sent", slog.String("actor", pid.String()), slog.Any("err", why))
-	gotypes.UsesOf(f.system).NoteFailure(why)
-	if isFuture(pid) {
-		f.SendUserMessage(pid, &actor.DeadLetterResponse{})
-	}
 }
 
 // Noted implements protocol.Local.
@@ -106,9 +98,6 @@ func (t *connection) Noted(address string, n protocol.Note) {
 		system.Logger().Warn("dropped a message that is not readable", slog.String("actor", to.GetId()), slog.String("addr", address), slog.Any("err", err))
 		if sender != nil {
 			system.Root.Send(sender, &actor.DeadLetterResponse{Target: to})
-		}
-		if isFuture(to) { // it need not wait for its timeout
-			system.Root.Send(to, &actor.DeadLetterResponse{})
 		}
 		return
 	}

@@ -26,9 +26,12 @@ func TestWhatIsTooLargeIsNoLostConnection(t *testing.T) {
 		if !errors.Is(err, want) || errors.Is(err, process.ErrNodeDown) {
 			t.Errorf("got %v, want %v", err, want)
 		}
-		future := a.system.Root.RequestFuture(actor.NewPID(pid.GetAddress(), pid.GetId()), request, time.Minute)
-		if err := future.Wait(); !errors.Is(err, actor.ErrDeadLetter) {
-			t.Errorf("a future has got %v, want a dead letter", err)
+		patience, ofFuture := time.Minute, actor.ErrDeadLetter
+		if request != large { // a dead letter would say that the request was not handled
+			patience, ofFuture = 500*time.Millisecond, actor.ErrTimeout
+		}
+		if err := a.system.Root.RequestFuture(actor.NewPID(pid.GetAddress(), pid.GetId()), request, patience).Wait(); !errors.Is(err, ofFuture) {
+			t.Errorf("a future has got %v, want %v", err, ofFuture)
 		}
 	}
 }
