@@ -37,7 +37,7 @@ func quotesFares(ctx actor.Context) {
 // twoRoles has two pairs for fourMachines, and each prefers its A.
 var twoRoles = program.Program{Cluster: "roles", Groups: []program.Group{
 	program.Pair("db", actor.PropsFromFunc(quotesFares)).On("bill-a", "bill-b").Prefer("bill-a"),
-	program.Pair("web", actor.PropsFromFunc(quotesFares)).Prefer("route-a", "route-b").On("route-b"),
+	program.Pair("web", actor.PropsFromFunc(quotesFares)).Prefer("route-a", "route-b").On("route-a", "route-b"),
 }}
 
 func fourMachines(c *settings) {

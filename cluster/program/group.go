@@ -50,7 +50,7 @@ func Pool[R Runnable](name string, active, spare int, run R) Group {
 // types.
 func (g Group) On(types ...string) Group {
 	g.layout.types = slices.Compact(slices.Sorted(slices.Values(types)))
-	return g
+	return g.withPreferredAmongOn()
 }
 
 // Prefer returns the group with the types of members that it prefers, the best first, as OTP's list of nodes does. The active moves to a
@@ -59,12 +59,22 @@ func (g Group) On(types ...string) Group {
 //
 //	program.Pair("billing", billing).On("bill-a", "bill-b").Prefer("bill-a")
 //
-// Prefer panics without a type, and for EachMember, whose units do not move.
+// Prefer panics without a type, for a type that On leaves out, and for EachMember, whose units do not move.
 func (g Group) Prefer(types ...string) Group {
 	if len(types) == 0 || g.layout.form == eachMemberForm {
 		panic(fmt.Sprintf("program: %s: Prefer(%q): want at least one type, and a group that is not EachMember", g.name, types))
 	}
 	g.layout.preferred = slices.Clone(types)
+	return g.withPreferredAmongOn()
+}
+
+// withPreferredAmongOn finds a misspelt type, which would look like a machine that is down.
+func (g Group) withPreferredAmongOn() Group {
+	for _, name := range g.layout.preferred {
+		if len(g.layout.types) > 0 && !slices.Contains(g.layout.types, name) {
+			panic(fmt.Sprintf("program: %s: Prefer(%q): want one of the types of On, which are %q", g.name, name, g.layout.types))
+		}
+	}
 	return g
 }
 

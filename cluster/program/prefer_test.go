@@ -17,9 +17,9 @@ func TestPreferredTypesComeFirst(t *testing.T) {
 		{pair.On("a", "b").Prefer("a"), "[[a] [b]]", "[[a] [b] [server]]"},
 		{pair.Prefer("b", "a").On("a", "b").Balanced(), "[[b] [a]]", "[[b] [a] [server]]"},
 		{pair.Prefer("a"), "[[a] [server worker]]", "[[a] [server worker]]"},
-		{pair.On("a").Prefer("server"), "[[server] [a]]", "[[server] [a]]"},
-		{Singleton("billing", idle).On("b", "c").Prefer("a"), "[[a] [b c]]", "[[a] [b c] [server]]"},
-		{Pool("billing", 2, 1, idle).On("b").Prefer("a"), "[[a] [b]]", "[[a] [b] [server]]"},
+		{pair.On("a", "server").Prefer("server"), "[[server] [a]]", "[[server] [a]]"},
+		{Singleton("billing", idle).On("a", "b", "c").Prefer("a"), "[[a] [b c]]", "[[a] [b c] [server]]"},
+		{Pool("billing", 2, 1, idle).On("a", "b").Prefer("a"), "[[a] [b]]", "[[a] [b] [server]]"},
 	} {
 		for isDevelopment, want := range map[bool]string{false: c.production, true: c.development} {
 			derived, err := withGroups(c.group).derive("", isDevelopment)
@@ -30,6 +30,23 @@ func TestPreferredTypesComeFirst(t *testing.T) {
 				t.Errorf("%s, want %s and a unit that returns", got, want)
 			}
 		}
+	}
+}
+
+func TestAMisspeltPreferredTypeIsRefused(t *testing.T) {
+	pair := Pair("billing", idle)
+	for _, declare := range []func() Group{
+		func() Group { return pair.On("bill-a", "bill-b").Prefer("bil-a") },
+		func() Group { return pair.Prefer("bil-a").On("bill-a", "bill-b") },
+	} {
+		func() {
+			defer func() {
+				if said := fmt.Sprint(recover()); !strings.Contains(said, `billing: Prefer("bil-a")`) {
+					t.Errorf("the panic is %s", said)
+				}
+			}()
+			declare()
+		}()
 	}
 }
 
