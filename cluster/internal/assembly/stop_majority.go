@@ -36,13 +36,15 @@ func untilMajorityIsGone(ctx context.Context, n *Member) (context.Context, conte
 	return ctx, cancel
 }
 
-// isMajorityGone reports whether the voters that may still run are no majority. A silent voter may answer again in time for a handover.
+// isMajorityGone reports whether voters have ended, and those that are still linked are no majority. A linked voter that is silent may
+// answer again in time for a handover.
 func isMajorityGone(in genleader.Inspection) bool {
-	gone := 0
+	hasEnded, absent := false, 0
 	for _, peer := range in.Peers {
-		if peer.IsGone && slices.Contains(in.Voters, peer.Member) {
-			gone++
+		if slices.Contains(in.Voters, peer.Member) && (peer.IsGone || !peer.Linked) {
+			hasEnded = hasEnded || peer.IsGone
+			absent++
 		}
 	}
-	return gone > 0 && 2*gone >= len(in.Voters)
+	return hasEnded && 2*absent >= len(in.Voters)
 }
