@@ -16,7 +16,7 @@ func (p Program) mayReplace(current *spec.Spec) error {
 	for _, g := range current.Groups {
 		switch l, isKept := own[g.Name]; {
 		case !isKept && !p.editAdds(g.Name):
-			return fmt.Errorf("the program lacks the group %s: to remove it, stop all members in order and start them with --apply-file, "+
+			return fmt.Errorf("the program lacks the group %s: to remove it, start all members with --apply-file, "+
 				"or apply what --print-spec prints, with --stop-removed and the cluster's timing; "+
 				"to keep it, start the members with -f and the cluster's specification", g.Name)
 		case !isKept || l.apps != nil:

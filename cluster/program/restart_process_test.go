@@ -45,3 +45,23 @@ func TestARestartOfAllWaitsForNoLease(t *testing.T) {
 		})
 	}
 }
+
+func TestARenamedGroupIsAppliedAfterAKill(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	var all []tally
+	for range 3 {
+		all = append(all, start(t, home, "sums"))
+	}
+	for _, p := range all {
+		p.ready()
+	}
+	all[0].adds("sums", "a", "1", 1, 1)
+	for _, p := range all {
+		p.Kill()
+	}
+	for i := range all {
+		all[i] = start(t, home, "totals", "--apply-file")
+	}
+	all[0].adds("totals", "a", "1", 2, 2)
+}

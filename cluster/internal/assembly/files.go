@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 	"github.com/gendac/gendac/gdict"
 )
 
@@ -120,12 +122,26 @@ func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) er
 	}
 	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
 	own, versions := ownIn(&n.cfg, current), store.Versions(n.dict)
-	options.StopRemoved = len(versions) > 1 && versions[1].Digest == own.Digest // an undo stops the groups that the last file has added
+	isUndo := len(versions) > 1 && versions[1].Digest == own.Digest // an undo stops the groups that the last file has added
+	options.StopRemoved = isUndo || removesOnlyDeadGroups(current, own, new(n.records.View(model.Unit{})))
 	if _, err := n.Control().Apply(ctx, own.Spec, options); err != nil {
 		return err
 	}
 	_, err := n.dict.Store(ctx, settledFileKey, []byte(own.Digest))
 	return err
+}
+
+// removesOnlyDeadGroups reports whether no member has the code of any group that a file lacks. Such a group runs nowhere, although the
+// records may still name its last active.
+func removesOnlyDeadGroups(current, file *store.Specification, records *store.View) bool {
+	if !slices.ContainsFunc(records.Membership.Members, func(m record.MemberStatus) bool { return m.State == model.Up }) {
+		return false // nobody has said what it can run
+	}
+	lacking := unheard(file.Spec, current.Spec, records)
+	return !slices.ContainsFunc(current.Units.Groups(), func(was *spec.Rules) bool {
+		isKept := slices.ContainsFunc(file.Units.Groups(), func(is *spec.Rules) bool { return is.Group == was.Group })
+		return !isKept && !slices.ContainsFunc(was.Run, func(app string) bool { return slices.Contains(lacking, app) })
+	})
 }
 
 // alarms tell of a file that members carry, and that the cluster does not run by.
