@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/gendac/gendac/bench/seeded"
 )
 
 func TestABufferIsEmptyHasItsRoomAndKeepsItsContents(t *testing.T) {
