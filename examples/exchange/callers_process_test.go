@@ -30,6 +30,7 @@ func TestMain(m *testing.M) {
 			next(c, envelope)
 		}
 	}))
+	exchange.Groups[0] = exchange.Groups[0].HangAfter(8 * time.Second)
 	exchange.Run = func(ctx context.Context, n *node.Node) error {
 		switch n.Name() {
 		case "routing-a":

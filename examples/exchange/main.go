@@ -28,10 +28,10 @@ var (
 		{ID: "seconds", Props: actor.PropsFromProducer(func() actor.Actor { return new(meter) })},
 	}}))
 	exchange = program.Program{Cluster: "exchange", Groups: []program.Group{
-		program.Pair("billing", ledgers).Warm().HangAfter(8 * time.Second).With(meters).On("bill"),      // a meter on every pair
-		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).Prefer("route-a").On("route-b"), // it returns to A
-		program.Singleton("console", actor.PropsFromFunc(announce)),                                     // once in the cluster
-		program.EachMember("fans", actor.PropsFromFunc(announce)),                                       // on every machine
+		program.Pair("billing", ledgers).Warm().With(meters).On("bill"),                                            // a meter on every pair
+		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).On("route-a", "route-b").Prefer("route-a"), // it returns to A
+		program.Singleton("console", actor.PropsFromFunc(announce)),                                                // once in the cluster
+		program.EachMember("fans", actor.PropsFromFunc(announce)),                                                  // on every machine
 	}}
 )
 

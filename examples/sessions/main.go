@@ -90,7 +90,7 @@ func (s *session) Receive(ctx actor.Context) {
 	}
 }
 
-// rate returns at once. The router holds the question while the tariffs fail over, and the session goes on with other messages.
+// rate returns at once. The session goes on with other messages, also while the tariffs fail over.
 func rate(ctx actor.Context, dial Dial) {
 	if dial.Number == "" {
 		panic("a dial without a number")

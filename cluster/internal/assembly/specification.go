@@ -49,7 +49,7 @@ func (n *Member) watchSpecification() {
 			n.cfg.Logger.Info("specification", attrs...)
 		}
 		version = s.Number
-		waits.Set(n.cfg.System, Waits(s.Spec))
+		setWaits(n, s.Spec)
 		n.roles.TouchAll() // a role may need other applications now
 		n.thin.serve(n.cfg, s)
 		n.keepSpecification(s)

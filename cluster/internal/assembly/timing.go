@@ -34,6 +34,16 @@ func Waits(s *spec.Spec) waits.Defaults {
 	return defaults
 }
 
+// setWaits gives the member the defaults of a specification, and warns if a call does not outlast a failover by them.
+func setWaits(n *Member, s *spec.Spec) {
+	defaults := Waits(s)
+	waits.Set(n.cfg.System, defaults)
+	if defaults.Call < defaults.Failover {
+		n.cfg.Logger.Warn("calls without a deadline do not outlast a failover", slog.String("reason",
+			fmt.Sprintf("they give up after %v, before the hang limit of an application; a failover can take %v", defaults.Call, defaults.Failover)))
+	}
+}
+
 // watchTiming tells the groups the timing of the stored specification. The member's file has no say.
 func (n *Member) watchTiming() {
 	news := make(chan struct{}, 1)
