@@ -120,6 +120,26 @@ func TestTheDefaultHangLimitFollowsTheTiming(t *testing.T) {
 	}
 }
 
+func TestAStartOutlastsACallThatNobodyAnswers(t *testing.T) {
+	var starts atomic.Int32
+	greets := func(other string) *actor.Props {
+		return actor.PropsFromFunc(func(ctx actor.Context) {
+			if _, is := ctx.Message().(*actor.Started); is {
+				starts.Add(1)
+				if target, err := app.From(ctx).Group(other); err == nil {
+					_, _ = active.Call[any](context.Background(), target, wrapperspb.String("hello"))
+				}
+			}
+			echoes(ctx)
+		})
+	}
+	p := program.Program{Cluster: "greeting", Groups: []program.Group{program.Pair("east", greets("west")), program.Pair("west", greets("east"))}}
+	RunProgram(t, p, RealTiming(), Members("server", 1), Members("worker", 1), Replay("seed 1"))
+	if starts.Load() != 2 {
+		t.Errorf("%d starts", starts.Load())
+	}
+}
+
 type knock struct{ entity.Returns[int] }
 
 // The calls are made through a member that is cut off for 15 s.

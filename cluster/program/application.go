@@ -102,7 +102,8 @@ func (a Application) positive(method string, d time.Duration) time.Duration {
 	return d
 }
 
-// StartTimeout returns the application with the time that its start may take; default 10 s. It panics unless d is positive.
+// StartTimeout returns the application with the time that its start may take. The default is 30 s with the lenient timing, and 10 s with
+// the short one. A lower limit shortens calls, as one of HangAfter does. It panics unless d is positive.
 func (a Application) StartTimeout(d time.Duration) Application {
 	a.limits.startTimeout = a.positive("StartTimeout", d)
 	return a

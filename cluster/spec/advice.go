@@ -1,6 +1,20 @@
 package spec
 
-import "github.com/gendac/gendac/cluster/model"
+import (
+	"time"
+
+	"github.com/gendac/gendac/behaviours/plumbing/waits"
+	"github.com/gendac/gendac/cluster/model"
+)
+
+// StartWithin returns how long an application may take to start. For Go code with the default StartTimeout that follows the timing, so that
+// the start outlasts a call without a deadline.
+func (s *Spec) StartWithin(a Application) time.Duration {
+	if a.Guarded() || a.StartTimeout != defaultStartTimeout {
+		return a.StartTimeout.Std()
+	}
+	return waits.For(s.Timing.Election.Std(), s.Timing.StartAfter.Std()).Start
+}
 
 // Advised returns an application with the timeouts that its OCF agent advertises, where those are longer and the application has the
 // defaults. The specification itself cannot have them: it is the same on all members, whatever agents they have installed.

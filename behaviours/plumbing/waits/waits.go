@@ -3,7 +3,7 @@
 //
 // The defaults have this order, each with a margin:
 //
-//	a failover  <  a call without a deadline  <  a message that hangs
+//	a failover  <  a call without a deadline  <  a start or a message that hangs
 //
 // So a call outlasts the loss of a machine, and the handler that makes the call is not restarted for the wait.
 package waits
@@ -25,6 +25,7 @@ const (
 	LeastHang = LeastCall + handlerMargin
 
 	successorMargin = 2 * time.Second // for the successor to start and to answer
+	startMargin     = 5 * time.Second // for the work of a start besides its call
 	handlerMargin   = 7 * time.Second // for the work of a handler besides its call
 )
 
@@ -34,6 +35,8 @@ type Defaults struct {
 	Failover time.Duration
 	// Call is how long a call, a write or a read waits if its context has no deadline.
 	Call time.Duration
+	// Start is how long Go code may take to start if the user has set no limit.
+	Start time.Duration
 	// Hang is how long one message may take if the user has set no limit.
 	Hang time.Duration
 }
@@ -42,10 +45,10 @@ type Defaults struct {
 func For(election, startAfter time.Duration) Defaults {
 	failover := startAfter + 2*election
 	call := max(LeastCall, (failover + successorMargin + time.Second - 1).Truncate(time.Second))
-	return Defaults{Failover: failover, Call: call, Hang: call + handlerMargin}
+	return Defaults{Failover: failover, Call: call, Start: call + startMargin, Hang: call + handlerMargin}
 }
 
-// Within returns the defaults beside a hang limit that the user has set. A call gives up before its handler would be restarted, even
+// Within returns the defaults beside a limit for a start or a message that the user has set. A call gives up before its handler would be restarted, even
 // if the call then does not outlast a failover.
 func (d Defaults) Within(hang time.Duration) Defaults {
 	d.Call = max(LeastCall, min(d.Call, hang-handlerMargin))

@@ -16,6 +16,9 @@ const lookForMajorityEvery = 200 * time.Millisecond
 // The agent then stops its instances, since no leader can name their successors.
 func untilMajorityIsGone(ctx context.Context, n *Member) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
+	if n.cfg.isThin() { // the servers may only be restarting, and a worker is in no hurry
+		return ctx, cancel
+	}
 	go func() {
 		defer cancel()
 		for wasGone := false; ; {

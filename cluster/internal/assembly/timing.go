@@ -23,10 +23,13 @@ func (n *Member) timing() genleader.Timing { return groupTiming(n.Specification(
 
 func (n *Member) leaseLength() time.Duration { return n.timing().Lease }
 
-// Waits returns the defaults that follow from the timing of a specification, and from the hang limits that it sets for Go code.
+// Waits returns the defaults that follow from the timing of a specification, and from the limits that it sets for Go code.
 func Waits(s *spec.Spec) waits.Defaults {
 	defaults := waits.For(s.Timing.Election.Std(), s.Timing.StartAfter.Std())
 	for _, a := range s.Applications {
+		if start := s.StartWithin(a); !a.Guarded() && start > 0 && start < defaults.Start {
+			defaults = defaults.Within(start)
+		}
 		if c := a.Check; c != nil && !a.Guarded() {
 			defaults = defaults.Within(health.Rules{Interval: c.Interval.Std(), Timeout: c.Timeout.Std(), Failures: c.Failures}.HangAfter())
 		}
@@ -40,7 +43,7 @@ func setWaits(n *Member, s *spec.Spec) {
 	waits.Set(n.cfg.System, defaults)
 	if defaults.Call < defaults.Failover {
 		n.cfg.Logger.Warn("calls without a deadline do not outlast a failover", slog.String("reason",
-			fmt.Sprintf("they give up after %v, before the hang limit of an application; a failover can take %v", defaults.Call, defaults.Failover)))
+			fmt.Sprintf("they give up after %v, before the start timeout or the hang limit of an application; a failover can take %v", defaults.Call, defaults.Failover)))
 	}
 }
 

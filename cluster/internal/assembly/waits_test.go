@@ -39,6 +39,7 @@ func TestTheDefaultsAreInOrderForBothTimings(t *testing.T) {
 			{"start_after, a failover", timing.StartAfter.Std(), w.Failover},
 			{"a failover and a second, a call", w.Failover + time.Second, w.Call},
 			{"a call and five seconds, a hang", w.Call + 5*time.Second, w.Hang},
+			{"a call and five seconds, a start", w.Call + 5*time.Second, w.Start},
 			{"a call, the longest call over HTTP", w.Call, admin.MaxCallTimeout},
 			{"a call, the drain of a planned stop", w.Call, drain.DefaultTimeout},
 			{"a hang and a failover, the wait in a router", w.Hang*7/5 + w.Failover, doors.LongestMove},
@@ -66,7 +67,8 @@ func TestTheWaitsOfATiming(t *testing.T) {
 		"lenient":                  {spec.Spec{Timing: spec.LenientTiming()}, 25 * s, 32 * s},
 		"suggested by cpu-starved": {spec.Spec{Timing: fitness.LenientTimings()[1]}, 47 * s, 54 * s},
 		"a short hang limit":       {spec.Spec{Timing: spec.LenientTiming(), Applications: hangsAfter(8 * s)}, 5 * s, 32 * s},
-		"a longer one":             {spec.Spec{Timing: spec.LenientTiming(), Applications: hangsAfter(20 * s)}, 13 * s, 32 * s},
+		"a short start timeout":    {spec.Spec{Timing: spec.LenientTiming(), Applications: map[string]spec.Application{"a": {StartTimeout: spec.Duration(15 * s)}}}, 8 * s, 32 * s},
+		"a longer hang limit":      {spec.Spec{Timing: spec.LenientTiming(), Applications: hangsAfter(20 * s)}, 13 * s, 32 * s},
 		"one above the default":    {spec.Spec{Timing: spec.LenientTiming(), Applications: hangsAfter(60 * s)}, 25 * s, 32 * s},
 		"the check of a process":   {spec.Spec{Timing: spec.LenientTiming(), Applications: hangsAfter(8*s, "httpd")}, 25 * s, 32 * s},
 	} {

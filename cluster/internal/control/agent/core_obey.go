@@ -8,6 +8,7 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
+	"github.com/gendac/gendac/cluster/spec"
 )
 
 // obey tells every application of the unit what it shall be on this member. Told the same again, it tells nothing.
@@ -105,7 +106,9 @@ func (a *agent) direct(i *instance, goal appctrl.Goal) {
 	if !i.alive {
 		i.alive = true
 		a.living++
-		a.do(spawn{i.name, a.advised(i.place.defined[i.name.App]), a.told(i.place.unit, i), i.place.unit.Phases, i.place.unit.Services != nil, a.orderOf(i)})
+		rules := a.advised(i.place.defined[i.name.App])
+		rules.StartTimeout = spec.Duration(a.spec.Spec.StartWithin(rules))
+		a.do(spawn{i.name, rules, a.told(i.place.unit, i), i.place.unit.Phases, i.place.unit.Services != nil, a.orderOf(i)})
 		a.inform(i)
 	}
 	if goal.Want == appctrl.Active && i.place.inherits && goal.Epoch > i.goal.Epoch {

@@ -37,7 +37,7 @@ func queueing(units int) time.Duration { return time.Duration(units/1000) * 2 * 
 func answerWithin(s *spec.Spec, r *spec.Rules) time.Duration {
 	return orderMargin + r.Together(func(name string) time.Duration {
 		a := s.Applications[name]
-		return a.StartTimeout.Std() + a.StopWithin()
+		return s.StartWithin(a) + a.StopWithin()
 	})
 }
 
@@ -46,10 +46,10 @@ func startWithin(s *spec.Spec, r *spec.Rules) time.Duration {
 	return orderMargin + r.Together(func(name string) time.Duration {
 		a := s.Applications[name]
 		steps := time.Duration(1 + len(r.Phases))
-		if a.StartTimeout.Std() > longest/steps {
+		if s.StartWithin(a) > longest/steps {
 			return longest
 		}
-		attempt, attempts := steps*a.StartTimeout.Std()+a.StopWithin(), time.Duration(a.MaxRestarts())+1
+		attempt, attempts := steps*s.StartWithin(a)+a.StopWithin(), time.Duration(a.MaxRestarts())+1
 		if attempt > 0 && attempts > longest/attempt {
 			return longest
 		}
