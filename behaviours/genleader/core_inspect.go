@@ -87,9 +87,9 @@ func inspectProgress(p *Peer, progress tracker.Progress) {
 	}
 }
 
-// inspectContact adds whether a member is gone, and when it was heard last: by a leader every member, by others their leader.
+// inspectContact adds whether a member has left, and when it was heard last: by a leader every member, by others their leader.
 func (c *core) inspectContact(p *Peer) {
-	p.IsGone = c.peers.knownEnd(p.Member) != nil
+	p.HasLeft = c.peers.left[p.Member]
 	if c.rounds == nil {
 		if p.Member == c.members.memberOf(c.leader) {
 			p.LastContact = c.shown.leaderHeard

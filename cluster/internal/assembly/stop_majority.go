@@ -12,7 +12,7 @@ import (
 // lookForMajorityEvery is also how long a member's list of voters may lag behind the goodbye of one that has passed its vote on.
 const lookForMajorityEvery = 200 * time.Millisecond
 
-// untilMajorityIsGone returns a context for the writes of a stop. It ends when so many voters have ended that nothing can be stored.
+// untilMajorityIsGone returns a context for the writes of a stop. It ends when so many voters have stopped that nothing can be stored.
 // The agent then stops its instances, since no leader can name their successors.
 func untilMajorityIsGone(ctx context.Context, n *Member) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -39,15 +39,15 @@ func untilMajorityIsGone(ctx context.Context, n *Member) (context.Context, conte
 	return ctx, cancel
 }
 
-// isMajorityGone reports whether voters have ended, and those that are still linked are no majority. A linked voter that is silent may
-// answer again in time for a handover.
+// isMajorityGone reports whether voters are being stopped, and those that are still linked are no majority. Voters that have crashed or are
+// silent may be back in time for a handover.
 func isMajorityGone(in genleader.Inspection) bool {
-	hasEnded, absent := false, 0
+	hasOneLeft, absent := false, 0
 	for _, peer := range in.Peers {
-		if slices.Contains(in.Voters, peer.Member) && (peer.IsGone || !peer.Linked) {
-			hasEnded = hasEnded || peer.IsGone
+		if slices.Contains(in.Voters, peer.Member) && (peer.HasLeft || !peer.Linked) {
+			hasOneLeft = hasOneLeft || peer.HasLeft
 			absent++
 		}
 	}
-	return hasEnded && 2*absent >= len(in.Voters)
+	return hasOneLeft && 2*absent >= len(in.Voters)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/gendac/gendac/behaviours/genleader"
 )
 
-func TestAStopGivesUpItsHandoverOnlyIfVotersHaveEnded(t *testing.T) {
-	linked, unlinked, gone := genleader.Peer{Linked: true}, genleader.Peer{}, genleader.Peer{IsGone: true}
+func TestAStopGivesUpItsHandoverOnlyIfVotersHaveLeft(t *testing.T) {
+	linked, unlinked, gone := genleader.Peer{Linked: true}, genleader.Peer{}, genleader.Peer{HasLeft: true}
 	for name, c := range map[string]struct {
 		others []genleader.Peer
 		want   bool
@@ -16,7 +16,7 @@ func TestAStopGivesUpItsHandoverOnlyIfVotersHaveEnded(t *testing.T) {
 		"one of three has left":     {[]genleader.Peer{gone, linked}, false},
 		"two of three have left":    {[]genleader.Peer{gone, gone}, true},
 		"the third has never come":  {[]genleader.Peer{gone, unlinked}, true},
-		"this member is cut off":    {[]genleader.Peer{unlinked, unlinked}, false},
+		"both others have crashed":  {[]genleader.Peer{unlinked, unlinked}, false},
 		"two of five are not there": {[]genleader.Peer{gone, unlinked, linked, linked}, false},
 	} {
 		var in genleader.Inspection
