@@ -12,6 +12,9 @@ const (
 	holdDivisor = 16
 	riskDivisor = 8
 
+	// longestDelay is what handlers may cause under any lease. A call to another application waits in the run queue about eight times.
+	longestDelay = 300 * time.Millisecond
+
 	// heavyDivisor gives the part of the delay from which a single lane counts as its cause.
 	heavyDivisor = 8
 
@@ -40,7 +43,7 @@ type verdict struct {
 
 func (v verdict) holdsAny() bool { return v.open == 0 || len(v.heavy) > 0 }
 
-// judge holds back the lanes that cause a delay which is near to what the lease bears. If many lanes share in it, all are held back.
+// judge holds back the lanes that cause a delay which is near to what the lease or the other lanes bear. If many lanes share in it, all are held back.
 func judge(r round) verdict {
 	all := 0
 	for _, n := range r.handlers {
@@ -68,7 +71,7 @@ func (r round) delayBy(handlers int) time.Duration {
 func (r round) allowance(handlers int) time.Duration {
 	limit := max(r.lease/holdDivisor, 2*calmBelow)
 	ours := r.delayBy(handlers)
-	if r.delay >= limit && ours >= r.delay/2 && r.held < maxHold {
+	if r.delay >= min(limit, longestDelay) && ours >= r.delay/2 && r.held < maxHold {
 		return 0
 	}
 	foreign := max(0, r.delay-ours-slice)

@@ -68,6 +68,15 @@ func TestOnlyTheLanesThatCauseADelayAreHeldBack(t *testing.T) {
 	}
 }
 
+func TestALongLeaseDoesNotLetABatchDelayItsNeighboursMore(t *testing.T) {
+	for delay, isHeld := range map[time.Duration]bool{250 * ms: false, 350 * ms: true} {
+		v := judge(round{delay: delay, handlers: []int{1, 30}, processors: 2, lease: time.Minute})
+		if slices.Equal(v.heavy, []int{1}) != isHeld || v.open == 0 {
+			t.Errorf("a delay of %v: %+v", delay, v)
+		}
+	}
+}
+
 func TestLongHandlersHoldOthersOfTheirLaneUntilTheyEnd(t *testing.T) {
 	mayCompute = func() map[uintptr]int { return nil }
 	defer func() { mayCompute = lookAtStacks }()
