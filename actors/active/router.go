@@ -89,9 +89,9 @@ type router struct {
 	over     bool
 	at       location       // where the latest message went
 	door     *actor.PID     // the PID of that location, kept to save allocations
-	isFar    bool           // that location is on another member
+	isFar    bool           // the latest location is on another member
 	near     *doors.Door    // the open door of that location, if it is on this member; it saves a lookup
-	far      actor.Process  // the farDoor of that location, once it is known; it saves a lookup
+	far      actor.Process  // the farDoor of that location, kept to save a lookup
 	futures  *futureCounter // counts the futures that went to that location; nil before the first
 	open     location       // the latest remote door that counts as open
 	absent   location       // the latest remote door that a knock has not found

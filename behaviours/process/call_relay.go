@@ -59,7 +59,7 @@ func (r *relay) from() From { return From{r, r.ref.Seq} }
 // call sends a request to a target of this system. The time starts afterwards, so that the follow-up cannot overtake the request.
 func (r *relay) call(body any, within time.Duration) {
 	r.count.Store(countCall(r.proc, body))
-	sent := &struct { // one allocation for both
+	sent := &struct { // the request and its envelope share one allocation
 		request  Request
 		envelope actor.MessageEnvelope
 	}{request: Request{From: r.from(), Body: body, tally: r.counted().tally, hasAmpleTime: outcomes.IsAmple(within)}}

@@ -29,7 +29,7 @@ func TestAQueueKeepsEachSendersOrderAndLetsGoOfABurst(t *testing.T) {
 		left--
 	}
 	sending.Wait()
-	if q.Pop() != nil || q.Pop() != nil || cap(q.sent) > keptMessages || cap(q.taken) > keptMessages {
+	if q.Pop() != nil || cap(q.sent) > keptMessages || cap(q.taken) > keptMessages {
 		t.Errorf("a message is left, or room for %d and %d", cap(q.sent), cap(q.taken))
 	}
 }
