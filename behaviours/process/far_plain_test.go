@@ -132,7 +132,10 @@ func TestAContextWorksAlikeOnOneMemberAndAcrossTwo(t *testing.T) {
 			play: func(s *plainScene) { s.do(func(c actor.Context) { s.await(c, neverDeclared{}) }) }, want: []string{"true"}, farOnly: true,
 		},
 		"a reply that is no protobuf message": {
-			play: func(s *plainScene) { s.do(func(c actor.Context) { s.await(c, wrapperspb.String("plain reply")) }) }, want: []string{"true"}, farOnly: true,
+			play: func(s *plainScene) { // the future times out: a dead letter would say that nobody has handled the request
+				s.do(func(c actor.Context) { s.await(c, wrapperspb.String("plain reply")) })
+				actorstest.Sleep(time.Hour)
+			}, want: []string{"false"}, farOnly: true,
 		},
 		"a watcher that ends": {play: func(s *plainScene) {
 			watch(s)

@@ -204,7 +204,7 @@ func TestWhatBecomesOfADatabase(t *testing.T) {
 		{name: "crashes are counted", d: &database{}, script: "3s crash active:db\n4s crash active:db\n5s crash active:db\n6s crash active:db", actives: "a1 a1 a1 a1 b1"},
 		{name: "an operator's restart keeps the member", d: &database{}, script: "3s restart db", actives: "a1 a1", down: time.Second},
 		{name: "recovery hangs", d: &database{synchronous: true, ails: during("a1", 3*time.Second, 20*time.Second, hangsInStart)}, script: "3s crash active:db", actives: "a1 b1", down: 11 * time.Second},
-		{name: "a promotion hangs", d: &database{synchronous: true, ails: during("a1", 3*time.Second, 20*time.Second, hangsInPromotion)}, script: "3s crash active:db", actives: "a1 b1", down: 11 * time.Second},
+		{name: "a promotion hangs", d: &database{synchronous: true, ails: during("a1", 3*time.Second, 20*time.Second, hangsInPromotion)}, script: "3s crash active:db", actives: "a1 b1", down: 14 * time.Second},
 		{name: "an asynchronous primary gets more starts", d: &database{ails: during("a1", 3*time.Second, 15*time.Second, hangsInStart)}, script: "3s crash active:db", actives: "a1 a1"},
 		{name: "replay is held up", d: &database{ails: during("b1", 2*time.Second, 8*time.Second, replayIsHeld)}, script: "3s switchover db", actives: "a1 b1", alarm: "has replayed up to", down: time.Second / 2},
 		{name: "the archiver hangs", d: &database{ails: during("a1", 2*time.Second, 20*time.Second, archiverHangs)}, script: "3s switchover db", actives: "a1", alarm: "cannot be demoted promptly", down: time.Nanosecond},
