@@ -103,7 +103,8 @@ func (a Application) positive(method string, d time.Duration) time.Duration {
 }
 
 // StartTimeout returns the application with the time that its start may take. The default is 30 s with the lenient timing, and 10 s with
-// the short one. A lower limit shortens calls, as one of HangAfter does. It panics unless d is positive.
+// the short one. Exactly 10 s stands for that default. Any other limit below the default shortens calls, as one of HangAfter does.
+// It panics unless d is positive.
 func (a Application) StartTimeout(d time.Duration) Application {
 	a.limits.startTimeout = a.positive("StartTimeout", d)
 	return a
