@@ -10,7 +10,7 @@ import (
 // value is empty.
 type watchSet struct {
 	byPrefix map[string]*watchGroup
-	lengths  []int       // of the prefixes, sorted
+	lengths  []int       // the lengths of the prefixes, sorted
 	ofLength map[int]int // how many prefixes have each length
 	searches uint64      // counts the calls of concerned
 }

@@ -18,7 +18,7 @@ type watchedCall struct {
 	door *locatedDoor
 }
 
-// Abandon returns what the call asks every 100 ms.
+// Abandon returns the function that tells the call, every 100 ms, whether to give up.
 func (c *watchedCall) Abandon() func() bool { return c.door.isLost }
 
 // callDoor is process.Call, and gives up when the activation is lost. A lost machine closes no connection, so its callers would

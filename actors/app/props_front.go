@@ -20,7 +20,7 @@ func (g *mailGuard) claim(envelope *actor.MessageEnvelope, stamp departure.Stamp
 }
 
 func (g *mailGuard) claimAt(envelope *actor.MessageEnvelope, stamp departure.Stamp, now time.Duration) bool {
-	if stamp.Ticket == 0 { // a message of the shortcut has an envelope of its own
+	if stamp.Ticket == 0 { // only a stamp in a header needs the lock: a message of the shortcut shares its envelope with nobody
 		g.stamps.Lock()
 		defer g.stamps.Unlock()
 		stamp = departure.TakeStamp(envelope)

@@ -152,7 +152,7 @@ type Inspection struct {
 type Peer struct {
 	Member
 	Linked      bool      // there is a link to it
-	HasLeft     bool      // its process has said goodbye
+	HasLeft     bool      // the member's process has said goodbye
 	LastContact time.Time // when it was heard last; on others than the leader only the leader has one
 
 	Match    uint64 // it is known to have the log up to here

@@ -51,7 +51,7 @@ type Node struct {
 	system    *actor.ActorSystem // its own, or Config.System
 	remoting  *remoting.Remoting
 	guard     *memberguard.Guard // nil: there is none
-	note      memberguard.Note   // of this process
+	note      memberguard.Note   // the note that will prove the end of this process
 	log       *tail.Lines
 	telemetry *recorder.Recorder
 	session   member.Session

@@ -29,7 +29,7 @@ var (
 	}}))
 	exchange = program.Program{Cluster: "exchange", Groups: []program.Group{
 		program.Pair("billing", ledgers).Warm().With(meters).On("bill"),                                            // a meter on every pair
-		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).On("route-a", "route-b").Prefer("route-a"), // it returns to A
+		program.Pair("routing", actor.PropsFromFunc(dial)).With(meters).On("route-a", "route-b").Prefer("route-a"), // routing returns to A
 		program.Singleton("console", actor.PropsFromFunc(announce)),                                                // once in the cluster
 		program.EachMember("fans", actor.PropsFromFunc(announce)),                                                  // on every machine
 	}}

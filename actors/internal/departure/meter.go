@@ -32,7 +32,7 @@ type Meter struct {
 // cacheLine keeps what an actor writes for each message apart from what its senders write.
 const cacheLine = 64
 
-// Add releases what is due after settleEvery messages, and at each one of settleBytes.
+// Add releases the sizes that are due after every settleEvery messages, and after each message of settleBytes or more.
 const settleEvery, settleBytes = 64, 16 << 10
 
 // A Queued tree says how many messages wait at the actors that get the door's. It may count other messages too.

@@ -52,9 +52,13 @@ func contextType(system *actor.ActorSystem) (found reflect.Type) {
 	return found
 }
 
-// areSameInterface compares by their methods, since a private interface has no name here.
+// areSameInterface compares two interfaces by their methods, since a private one cannot be named here.
 func areSameInterface(a, b reflect.Type) bool {
-	return a != nil && a.Kind() == reflect.Interface && b.Kind() == reflect.Interface && a.Implements(b) && b.Implements(a)
+	isInterface := func(t reflect.Type) bool { return t != nil && t.Kind() == reflect.Interface }
+	if !isInterface(a) || !isInterface(b) {
+		return false
+	}
+	return a.Implements(b) && b.Implements(a)
 }
 
 func checkFields(fields []hostField) error {

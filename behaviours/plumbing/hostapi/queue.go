@@ -52,8 +52,9 @@ func (q *batchQueue) Pop() (msg any) {
 			spare = nil
 		}
 		q.mu.Lock()
-		q.taken, q.sent, q.next = q.sent, spare, 0
+		q.taken, q.sent = q.sent, spare
 		q.mu.Unlock()
+		q.next = 0
 		if len(q.taken) == 0 {
 			return nil
 		}

@@ -25,7 +25,7 @@ const (
 	LeastHang = LeastCall + handlerMargin
 
 	successorMargin = 2 * time.Second // for the successor to start and to answer
-	startMargin     = 5 * time.Second // for the work of a start besides its call
+	startMargin     = 5 * time.Second // a start has this long for its work besides a call
 	handlerMargin   = 7 * time.Second // for the work of a handler besides its call
 )
 
@@ -48,10 +48,10 @@ func For(election, startAfter time.Duration) Defaults {
 	return Defaults{Failover: failover, Call: call, Start: call + startMargin, Hang: call + handlerMargin}
 }
 
-// Within returns the defaults beside a limit for a start or a message that the user has set. A call gives up before its handler would be restarted, even
-// if the call then does not outlast a failover.
-func (d Defaults) Within(hang time.Duration) Defaults {
-	d.Call = max(LeastCall, min(d.Call, hang-handlerMargin))
+// Within returns the defaults beside a limit that the user has set for a start or a message. A call gives up before that limit, even if it
+// then does not outlast a failover.
+func (d Defaults) Within(limit time.Duration) Defaults {
+	d.Call = max(LeastCall, min(d.Call, limit-handlerMargin))
 	return d
 }
 

@@ -10,7 +10,8 @@ import (
 
 const (
 	endedText = "ended\n"
-	keptNotes = 8 // of former processes. A unit may still wait for an older one than the last, if none of them has found a majority
+	// keptNotes is how many notes of former processes stay. If several in a row have found no majority, a unit still waits for the oldest.
+	keptNotes = 8
 )
 
 // A Note is the file in which the end of one process is proven to the member's later processes. It is named after the incarnation.
@@ -80,7 +81,7 @@ func (n Note) Formers() map[uint64]bool {
 		return nil
 	}
 	dir, hasEnded := filepath.Dir(string(n)), map[uint64]bool{}
-	all, _ := notesIn(dir) // what cannot be read proves nothing
+	all, _ := notesIn(dir) // a directory that cannot be read proves nothing
 	for _, incarnation := range all {
 		if other := noteOf(dir, incarnation); other != n {
 			text, _ := os.ReadFile(string(other))
