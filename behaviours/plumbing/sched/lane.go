@@ -13,8 +13,10 @@ type Lane struct {
 	Gate *Gate
 	// hold is nil unless the lane's long handlers keep its further ones from beginning. The channel is closed at the end of that.
 	hold atomic.Pointer[chan struct{}]
-	// first is held by the one handler of the lane that waits at the gate, so that the lanes take turns there.
-	first sync.Mutex
+	// first is filled by the one handler of the lane that waits at the gate, so that the lanes take turns there. A Mutex would not do: its
+	// Unlock may yield to the next in line, and then all pass the open gate before any of them has computed.
+	first     chan struct{}
+	makeFirst sync.Once
 }
 
 // Look reports whether Wait would return at once, and returns the monotonic.Now that it has read.
@@ -28,8 +30,9 @@ func (l *Lane) Wait() {
 	if l.Gate.isOpenAt(clock()) && l.hold.Load() == nil {
 		return
 	}
-	l.first.Lock()
-	defer l.first.Unlock()
+	l.makeFirst.Do(func() { l.first = make(chan struct{}, 1) })
+	l.first <- struct{}{}
+	defer func() { <-l.first }()
 	for {
 		if hold := l.hold.Load(); hold != nil {
 			<-*hold
