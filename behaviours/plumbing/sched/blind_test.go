@@ -21,3 +21,25 @@ func TestAHoldIsShortIfTheStacksAreTooManyToRead(t *testing.T) {
 		}
 	}
 }
+
+func TestTheGateReadsOnlyAsManyStacksAsTheLeaseBears(t *testing.T) {
+	var idle sync.WaitGroup
+	defer idle.Wait()
+	over := make(chan struct{})
+	defer close(over)
+	for range mostStacks / 2 {
+		idle.Go(func() { <-over })
+	}
+	defer func() { mayCompute = lookAtStacks }()
+	for lease, want := range map[time.Duration]bool{time.Second: false, 10 * time.Second: true} {
+		hasRead := false
+		mayCompute = func() map[uintptr]int {
+			hasRead = true
+			return nil
+		}
+		checkedVerdict(round{delay: time.Second, handlers: []int{100}, processors: 1, lease: lease}, []*Lane{{}})
+		if hasRead != want {
+			t.Errorf("with a lease of %v, the stacks were read: %t", lease, hasRead)
+		}
+	}
+}

@@ -24,9 +24,12 @@ const (
 
 func dumpTime(goroutines int) time.Duration { return time.Duration(goroutines) * perGoroutine }
 
+// isBearable reports whether a lease leaves room for a dump that takes some time.
+func isBearable(takes, lease time.Duration) bool { return takes <= max(briefDump, lease/dumpDivisor) }
+
 // mayDump reports whether a member can afford a dump that is not brief. That needs a calm process, and a pause since the former.
 func mayDump(takes, delay, lease time.Duration, isDue bool) bool {
-	return takes <= lease/dumpDivisor && delay <= lease/holdDivisor && isDue
+	return isBearable(takes, lease) && delay <= lease/holdDivisor && isDue
 }
 
 // dumps has the latest dump of a gate.

@@ -33,10 +33,11 @@ func checkedVerdict(r round, lanes []*Lane) verdict {
 	if v := judge(r); !v.holdsAny() {
 		return v
 	}
-	if runtime.NumGoroutine() > mostStacks && r.held >= blindHold {
-		return verdict{open: slice}
-	}
-	if computing := mayCompute(); computing != nil {
+	if n := runtime.NumGoroutine(); n > mostStacks || !isBearable(dumpTime(n), r.lease) {
+		if r.held >= blindHold {
+			return verdict{open: slice}
+		}
+	} else if computing := mayCompute(); computing != nil {
 		for at, l := range lanes {
 			r.handlers[at] = min(r.handlers[at], computing[l.address()])
 		}
@@ -46,11 +47,10 @@ func checkedVerdict(r round, lanes []*Lane) verdict {
 
 // lookAtStacks returns how many handlers compute now, by the address of their lane. It returns nil if it costs too much to find out.
 func lookAtStacks() map[uintptr]int {
-	goroutines := runtime.NumGoroutine()
-	if goroutines > mostStacks || clock() < nextLook.Load() {
+	if clock() < nextLook.Load() {
 		return nil
 	}
-	stacks := make([]byte, goroutines*bytesPerStack)
+	stacks := make([]byte, runtime.NumGoroutine()*bytesPerStack)
 	began := clock()
 	size := runtime.Stack(stacks, true)
 	nextLook.Store(began + restPerLook*min(clock()-began, int64(5*slice))) // a longer time was mostly spent in the run queue
