@@ -78,12 +78,11 @@ type Departure struct {
 	hasShortcut atomic.Bool
 	inMailbox   atomic.Int32 // the door's messages that the instance has yet to pass on
 
-	door    sync.Mutex // held, before mu, while a message passes the door, so that the end of the role comes behind it
-	_       [cacheLine]byte
-	mu      sync.Mutex // guards the fields below; last, so that senders do not write the cache line of phase
-	inbox   inbox
+	_       [cacheLine]byte // senders read what is above, and the actor writes what is below
+	mu      sync.Mutex      // guards the fields below
 	calls   callers[process.From]
 	futures callers[Caller]
+	inbox   inbox
 }
 
 // Key is the key of the Departure among the values of an app.Context.
@@ -109,8 +108,8 @@ func (d *Departure) BeginDrain() { d.advance(Draining) }
 func (d *Departure) Close() { d.advance(Closed) }
 
 func (d *Departure) advance(next Phase) {
-	d.door.Lock()
 	d.mu.Lock()
+	d.inbox.door.Lock()
 	was := d.Phase()
 	if was == Draining && next == Closed {
 		d.drainEnded.Store(new(time.Now()))
@@ -121,8 +120,8 @@ func (d *Departure) advance(next Phase) {
 		d.returning.Add(1)
 		defer d.returning.Done()
 	}
+	d.inbox.door.Unlock()
 	d.mu.Unlock()
-	d.door.Unlock()
 	d.Meter.stop()
 	for _, m := range unseen { // without the lock, since a refusal or a dead letter may run user code
 		sendBack(m.envelope, m.stamp)

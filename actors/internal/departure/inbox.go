@@ -1,6 +1,10 @@
 package departure
 
 import (
+	"slices"
+	"sync"
+	"sync/atomic"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/process"
@@ -13,13 +17,22 @@ import (
 //  3. When the door stops being open, all that is in the inbox goes back at once, in order. So a handler that hangs holds nothing up.
 //  4. From then on Claim fails. It sends the message back itself if that had left the inbox.
 
-// An inbox has the messages that have passed the door, and that no user code has seen.
+// An inbox has the messages that have passed the door, and that no user code has seen. Claims take over all that has come at once, so that an
+// actor seldom contends with its senders.
 type inbox struct {
+	// Departure.mu guards these.
 	sendBack func(envelope any, stamp Stamp)
-	unseen   []unseen // from head on, the messages with the tickets after claimed, in order
+	taken    []unseen // from head on, the messages with the tickets after claimed, in order
 	head     int
 	claimed  uint64 // the latest ticket that has left the inbox while the door was open
-	issued   uint64 // the latest ticket
+
+	sentBack atomic.Int64
+
+	_ [cacheLine]byte
+	// door is held while a message passes the door, so that the end of the role comes behind it. It is locked after Departure.mu.
+	door   sync.Mutex
+	sent   []unseen // the messages after those in taken
+	issued uint64   // the latest ticket
 }
 
 type unseen struct {
@@ -30,33 +43,33 @@ type unseen struct {
 // keptCapacity is the size up to which the array of an empty queue is used again.
 const keptCapacity = 1024
 
+// add returns the stamp with the message's ticket. It is called with door held.
+func (b *inbox) add(envelope any, stamp Stamp) Stamp {
+	b.issued++
+	stamp.Ticket = b.issued
+	b.sent = append(b.sent, unseen{envelope, stamp})
+	return stamp
+}
+
 func (b *inbox) takeThrough(ticket uint64) {
-	if ticket <= b.claimed {
-		return
+	for ; b.claimed < ticket; b.claimed++ {
+		if b.head == len(b.taken) {
+			b.door.Lock()
+			b.taken, b.sent, b.head = b.sent, b.taken[:0], 0
+			b.door.Unlock()
+		}
+		b.taken[b.head] = unseen{}
+		if b.head++; b.head == len(b.taken) && cap(b.taken) > keptCapacity {
+			b.taken, b.head = nil, 0
+		}
 	}
-	next := b.head + int(ticket-b.claimed)
-	clear(b.unseen[b.head:next])
-	b.unseen, b.head = compacted(b.unseen, next)
-	b.claimed = ticket
 }
 
-// compacted returns a queue whose elements begin at head, and its new head. It moves them to the front once they are the smaller half.
-func compacted[E any](queue []E, head int) ([]E, int) {
-	left := queue[head:]
-	switch {
-	case head < len(left):
-		return queue, head
-	case cap(queue) > max(keptCapacity, 4*len(left)):
-		return append([]E(nil), left...), 0
-	}
-	queue = append(queue[:0], left...)
-	clear(left)
-	return queue, 0
-}
-
+// empty is called with both locks held.
 func (b *inbox) empty() []unseen {
-	left := b.unseen[b.head:]
-	b.unseen, b.head = nil, 0
+	left := slices.Concat(b.taken[b.head:], b.sent)
+	b.taken, b.head, b.sent = nil, 0, nil
+	b.sentBack.Add(int64(len(left)))
 	return left
 }
 
@@ -73,17 +86,13 @@ func (d *Departure) AllowShortcut() { d.hasShortcut.Store(true) }
 // Accept gives a message to the tree, or else to relay, which must not block. The instance calls Relayed for what it gets from relay.
 // Accept returns false if the door is not open.
 func (d *Departure) Accept(envelope any, stamp Stamp, relay func(Stamp)) bool {
-	d.door.Lock()
-	defer d.door.Unlock()
+	d.inbox.door.Lock()
+	defer d.inbox.door.Unlock()
 	if d.Phase() != Open {
 		return false
 	}
 	if _, isCall := actor.UnwrapEnvelopeMessage(envelope).(*process.Request); isCall || stamp.Number != 0 {
-		d.mu.Lock()
-		d.inbox.issued++
-		stamp.Ticket = d.inbox.issued
-		d.inbox.unseen = append(d.inbox.unseen, unseen{envelope, stamp})
-		d.mu.Unlock()
+		stamp = d.inbox.add(envelope, stamp)
 	}
 	mayOvertake := d.inMailbox.Load() > 0
 	if !d.hasShortcut.Load() || mayOvertake || !d.Tree().Post(envelope, stamp) {
@@ -115,8 +124,4 @@ func (d *Departure) Claim(envelope any, stamp Stamp, call *process.Request) bool
 }
 
 // SentBack returns how many messages were in the inbox when the door stopped being open. Their copies are still in the mailboxes.
-func (d *Departure) SentBack() int {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return int(d.inbox.issued - d.inbox.claimed)
-}
+func (d *Departure) SentBack() int { return int(d.inbox.sentBack.Load()) }

@@ -105,6 +105,18 @@ func (m *Meter) releaseOldest(messages int) {
 	m.sizes, m.head = compacted(m.sizes, next)
 }
 
+// compacted returns a queue whose elements begin at head, and its new head. It moves them to the front once they are the smaller half.
+func compacted(queue []int64, head int) ([]int64, int) {
+	left := queue[head:]
+	switch {
+	case head < len(left):
+		return queue, head
+	case cap(queue) > max(keptCapacity, 4*len(left)):
+		return append([]int64(nil), left...), 0
+	}
+	return append(queue[:0], left...), 0
+}
+
 // stop releases all: what has a way back now counts at its router.
 func (m *Meter) stop() {
 	m.mu.Lock()
