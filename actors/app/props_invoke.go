@@ -6,6 +6,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 )
 
 // This file has the hooks that a tree gives to the cell of each of its actors.
@@ -56,6 +57,9 @@ func (a *treeActor) InvokeUser(msg any) {
 
 // InvokeSystem implements hostapi.Interceptor.
 func (a *treeActor) InvokeSystem(msg any) {
+	if _, stops := msg.(*actor.Stop); stops {
+		sched.GrowStack()
+	}
 	if b := a.guard.tree.backlog.Load(); b != nil && mayBeStep(msg) {
 		b.beginTurn(a, msg, true)
 		defer b.endTurn(a)

@@ -65,7 +65,7 @@ func (q *runQueue) work() {
 	if s == nil {
 		return
 	}
-	grow(0)
+	sched.GrowLargeStack() // a commit to the dictionary needs more than 8 KB
 	for ; s != nil; s = q.take(false) {
 		s.run()
 	}
@@ -81,12 +81,4 @@ func (s *slot) giveWay(callback func()) {
 		s.startClock()
 	}
 	lane.Run(callback)
-}
-
-// grow enlarges the stack of a new goroutine while that is cheap. In the middle of a call, the runtime would have to move a dozen frames.
-//
-//go:noinline
-func grow(i int) byte {
-	var frame [8 << 10]byte // gives 16 KB; a commit to the dictionary needs more than 8
-	return frame[i]
 }

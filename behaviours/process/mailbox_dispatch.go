@@ -1,6 +1,10 @@
 package process
 
-import "github.com/asynkron/protoactor-go/actor"
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
+)
 
 // throughput is how many messages an actor handles before it lets others run: protoactor's own number.
 const throughput = 300
@@ -19,28 +23,12 @@ func WithLargeStack() actor.PropsOption { return actor.WithDispatcher(dispatcher
 func (d dispatcher) Schedule(run func()) {
 	go func() {
 		if d.large {
-			growLarge()
+			sched.GrowLargeStack()
 		} else {
-			grow()
+			sched.GrowStack()
 		}
 		run()
 	}()
 }
 
 func (dispatcher) Throughput() int { return throughput }
-
-// grow needs a frame that makes the stack 8 KB: one of 3 KB and what the runtime holds in reserve would fit into 4 KB.
-//
-//go:noinline
-func grow() byte {
-	var frame [4 << 10]byte
-	return frame[depth]
-}
-
-//go:noinline
-func growLarge() byte {
-	var frame [8 << 10]byte
-	return frame[depth]
-}
-
-var depth = 1 // unknown to the compiler, which would not keep the frame

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/gendac/gendac/behaviours/plumbing/sched"
 )
 
 // keptSlots is how large an array an idle mailbox keeps.
@@ -201,7 +203,7 @@ func (m *mailbox) work() {
 
 // workFresh is work in a goroutine that has just been made.
 func (m *mailbox) workFresh() {
-	grow()
+	sched.GrowStack()
 	m.work()
 }
 
