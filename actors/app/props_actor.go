@@ -6,34 +6,37 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/ctxext"
 
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/plumbing/monotonic"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
-// A treeActor is one actor of a tree, across the restarts that protoactor gives it. It stands in three places:
+// A treeActor is one actor of a tree, across the restarts that protoactor gives it. It stands in two places:
 //
-//   - in the actor's context, for From;
 //   - between the actor's mailbox and its context, where it takes probes;
-//   - behind the actor's own PID, so that the stops and continuations of one tree never reach a later one.
+//   - behind the actor's own PID, where From finds it, and so that the stops and continuations of one tree never reach a later one.
 type treeActor struct {
 	guard       *mailGuard
 	ctx         actor.Context
 	cell        *hostapi.Cell
 	pid, parent *actor.PID
 	spawner     *treeActor // the actor that has spawned it or its pool; nil at the top
-	number      uint8      // tells the actor from its siblings, if it has no name
 	proc        actor.Process
-	isTop       bool    // the top actor, or a worker if that is a pool
 	callee      *callee // nil unless the Props are those of TakesCalls
+	number      uint8   // tells the actor from its siblings, if it has no name
+	isTop       bool    // the top actor, or a worker if that is a pool
 	bornLate    bool    // the tree was stopping at its spawn
 	isJob       bool    // a plain actor has spawned it after the start of the tree, so its Started may be a job
 
-	connected  atomic.Bool               // the actor's spawn has returned, or it has started: before that, its mailbox may take no message
+	// Only the actor's turn uses these three.
+	hasHandedOver bool             // the actor has called HandOver in the stop of its tree
+	promoted      bool             // the incarnation has got Promoted
+	call          *process.Request // the request whose body the actor handles
+
 	probedAt   atomic.Pointer[time.Time] // the time since which a probe waits behind the present message; nil if none does
 	stoppingAt atomic.Pointer[time.Time] // the time at which the actor got *actor.Stopping; nil before
+	connected  atomic.Bool               // the actor's spawn has returned, or it has started: before that, its mailbox may take no message
 	childless  atomic.Bool               // the actor has handled *actor.Stopping, and its children have been told to stop
 	ended      atomic.Bool
 	givesWay   atomic.Bool // the actor waits at the gate, which is no hang
@@ -48,23 +51,12 @@ type treeActor struct {
 	turnBegan atomic.Int64
 
 	childNumbers childNumbers // guarded by the tree
-
-	hasHandedOver bool             // the actor has called HandOver in the stop of its tree; only its turn uses this
-	call          *process.Request // the request whose body the actor handles; only its turn uses this
-	promoted      bool             // the incarnation has got Promoted; only the actor's turn uses this
 }
 
-// extensionID is an index into a context's extensions that ctxext never hands out. Each ID that we took from ctxext would push the user's
-// IDs towards the end of the three slots that a context begins with, and Get panics beyond those.
-const extensionID ctxext.ContextExtensionID = 0
-
-// ExtensionID implements ctxext.ContextExtension.
-func (*treeActor) ExtensionID() ctxext.ContextExtensionID { return extensionID }
-
-// treeActorOf is nil for an actor of no tree, and for a test's context that has no extensions.
+// treeActorOf is nil for an actor of no tree, and for a test's context that has no PID.
 func treeActorOf(c actor.ReceiverContext) (a *treeActor) {
 	defer func() { _ = recover() }()
-	a, _ = c.Get(extensionID).(*treeActor)
+	a, _ = hostapi.Pinned(c.Self()).(*treeActor)
 	return a
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/ctxext"
 
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
 	"github.com/gendac/gendac/behaviours/process"
@@ -27,18 +26,11 @@ func TakesCalls(props *actor.Props) *actor.Props {
 	if !hostapi.HasProducer(props) {
 		panic("app: TakesCalls of Props without a producer, such as a group router's: mark a pool, or an actor that forwards to the group")
 	}
-	return props.Clone(actor.WithOnInit(func(c actor.Context) {
-		if c.Get(extensionID) == nil {
-			c.Set(callMark{})
-		}
-	}))
+	return props.Clone(actor.WithOnInit(callMark))
 }
 
-// A callMark is in the context of an actor of TakesCalls, until the actor's treeActor replaces the mark.
-type callMark struct{}
-
-// ExtensionID implements ctxext.ContextExtension.
-func (callMark) ExtensionID() ctxext.ContextExtensionID { return extensionID }
+// callMark marks the Props of TakesCalls, and all their clones, by being among their OnInit functions.
+func callMark(actor.Context) {}
 
 // maxHeld is how many messages wait for the next incarnation of a callee.
 const maxHeld = 1024

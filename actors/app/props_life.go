@@ -20,14 +20,15 @@ type spawning struct {
 	spawner  *treeActor // nil at the top
 	isTop    bool
 	isJob    bool // see treeActor.isJob
+	isMarked bool // the Props are those of TakesCalls
 	made     []*treeActor
-	callee   *callee // nil unless the Props are those of TakesCalls
+	callee   *callee // nil unless isMarked
 	panicked any     // what a producer has panicked with
 }
 
 // inherit is the option that makes actors, and all that they spawn, part of the tree.
 func (s *spawning) inherit(props *actor.Props) {
-	s.under = s.guard.entry.Load()
+	s.under, s.isMarked = s.guard.entry.Load(), hostapi.HasOnInit(props, callMark)
 	props.Configure(actor.WithOnInit(s.add), actor.WithSpawnMiddleware(s.guard.spawnBelow), hostapi.WithCell, routers.WithTie(), journal.GuardEach(s.guard.journals))
 }
 
@@ -40,7 +41,7 @@ func (s *spawning) add(c actor.Context) {
 	if unmade, is := c.Actor().(hostapi.Unmade); is {
 		s.panicked = unmade.ProducerPanic()
 	}
-	if _, takesCalls := c.Get(extensionID).(callMark); takesCalls && !s.isTop {
+	if s.isMarked && !s.isTop {
 		if s.callee == nil {
 			s.callee = &callee{}
 		}
@@ -49,7 +50,6 @@ func (s *spawning) add(c actor.Context) {
 	}
 	a.cell = hostapi.CellOf(c, a.proc)
 	a.cell.Attach(a)
-	c.Set(a)
 	hostapi.Pin(a.pid, a)
 	g.tree.add(a)
 	s.made = append(s.made, a)

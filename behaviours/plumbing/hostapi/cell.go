@@ -30,6 +30,7 @@ type Cell struct {
 	startup                               startup // nil if the queue takes early messages itself
 	isSuspended                           atomic.Bool
 	hasDefaultQueue, hasDefaultDispatcher bool
+	isNextToContext                       bool // the invoker is Proto.Actor's own context, and no wrapper of it
 
 	watcher        StopWatcher
 	interceptor    Interceptor
@@ -184,6 +185,7 @@ func (c *Cell) RegisterHandlers(invoker actor.MessageInvoker, dispatcher actor.D
 	} else if c.props == nil {
 		c.ownProps(c.Context)
 	}
+	c.isNextToContext = isHostContext(invoker)
 	if c.startup != nil {
 		c.startup.register(c.queue, dispatcher)
 	}
@@ -278,6 +280,10 @@ func (c *Cell) Reclaim(msg any) bool { return c.interceptor != nil && c.intercep
 // DeliverSystem has Proto.Actor handle a system message.
 func (c *Cell) DeliverSystem(msg any) {
 	if _, restarts := msg.(*actor.Restart); restarts && c.phase != running {
+		return
+	}
+	if _, starts := msg.(*actor.Started); starts && c.interceptor != nil && c.isNextToContext {
+		c.interceptor.InvokeNested(msg) // Proto.Actor would only pass it on, and a middleware makes a context larger for good
 		return
 	}
 	_, stops := msg.(*actor.Stop)

@@ -32,6 +32,7 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{props, "receiverMiddlewareChain", reflect.TypeFor[actor.ReceiverFunc]()},
 		{props, "spawnMiddleware", reflect.TypeFor[[]actor.SpawnMiddleware]()},
 		{props, "spawnMiddlewareChain", reflect.TypeFor[actor.SpawnFunc]()},
+		{props, "onInit", reflect.TypeFor[[]func(actor.Context)]()},
 		{reflect.TypeFor[actor.PID](), "p", reflect.TypeFor[*actor.Process]()},
 		{reflect.TypeFor[actor.ActorProcess](), "mailbox", reflect.TypeFor[actor.Mailbox]()},
 		{reflect.TypeFor[actor.ActorProcess](), "dead", reflect.TypeFor[int32]()},

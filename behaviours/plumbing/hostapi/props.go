@@ -2,6 +2,7 @@ package hostapi
 
 import (
 	"reflect"
+	"slices"
 	"sync/atomic"
 	"unsafe"
 
@@ -18,17 +19,29 @@ var (
 	receiverChainOf   = field[actor.ReceiverFunc]("receiverMiddlewareChain")
 	spawnMiddlewareOf = field[[]actor.SpawnMiddleware]("spawnMiddleware")
 	spawnChainOf      = field[actor.SpawnFunc]("spawnMiddlewareChain")
+	onInitOf          = field[[]func(actor.Context)]("onInit")
 )
 
 // HasProducer reports whether the Props make an actor.
 func HasProducer(props *actor.Props) bool { return *producerOf(props) != nil }
 
+// HasOnInit reports whether the Props have got a function by actor.WithOnInit. It must be no closure.
+func HasOnInit(props *actor.Props, wanted func(actor.Context)) bool {
+	return slices.ContainsFunc(*onInitOf(props), func(has func(actor.Context)) bool {
+		return reflect.ValueOf(has).Pointer() == reflect.ValueOf(wanted).Pointer()
+	})
+}
+
+func isHostContext(invoker actor.MessageInvoker) bool {
+	return invoker != nil && reflect.TypeOf(invoker).String() == "*actor.actorContext"
+}
+
 // propsOf returns where Proto.Actor's own context keeps its Props, and nil for a wrapper of that context.
 func propsOf(ctx Context) **actor.Props {
-	v := reflect.ValueOf(ctx)
-	if v.Type().String() != "*actor.actorContext" {
+	if !isHostContext(ctx) {
 		return nil
 	}
+	v := reflect.ValueOf(ctx)
 	index := propsIndex.Load()
 	if index == nil {
 		f, _ := v.Type().Elem().FieldByName("props")
