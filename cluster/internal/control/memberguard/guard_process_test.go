@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -36,6 +37,7 @@ type memberConfig struct {
 	TLS  *remoting.TLS
 	// Door is where the guard reaches the peer.
 	Door string
+	Note memberguard.Note
 }
 
 func init() {
@@ -53,6 +55,7 @@ func member(c memberConfig) error {
 	peers := map[string]string{"a": r.Addr(), "b": c.Peer}
 	g := rig.Must(memberguard.Start(memberguard.Config{
 		Self: model.Member{Name: "a", Incarnation: 7}, Cluster: "test", Secret: secret, TLS: c.TLS, Within: time.Minute, Logger: slog.Default(),
+		Note: c.Note,
 	}))
 	g.SetLease(10 * time.Second)
 	g.Meet(map[string]string{"a": r.Addr(), "b": c.Door})
@@ -69,11 +72,21 @@ func member(c memberConfig) error {
 // TestAGuardSpeaksWhenNothingRunsAnyMore: not when its member is killed, nor when a child of that is, but when the last grandchild has ended. The guard
 // that was there first is killed before, and its successor knows of processes that are older than itself.
 func TestAGuardSpeaksWhenNothingRunsAnyMore(t *testing.T) {
-	playGuard(t, func(peer string) string { return peer })
+	playGuard(t, "", func(peer string) string { return peer })
+}
+
+// The note is a pipe that nobody reads, so opening it blocks.
+func TestAGuardSpeaksThoughItsDiskHangs(t *testing.T) {
+	note := filepath.Join(t.TempDir(), "7")
+	rig.Check(t, syscall.Mkfifo(note, 0o600))
+	playGuard(t, memberguard.Note(note), func(peer string) string { return peer })
+	if text := rig.Must(os.ReadFile(note)); len(text) == 0 {
+		t.Error("the guard has not filled the note")
+	}
 }
 
 func TestAGuardWaitsForAPeerThatTakesASecondToAccept(t *testing.T) {
-	playGuard(t, func(peer string) string {
+	playGuard(t, "", func(peer string) string {
 		door := rig.Must(net.Listen("tcp", "127.0.0.1:0"))
 		t.Cleanup(func() { door.Close() })
 		go func() {
@@ -95,7 +108,7 @@ func relayLate(in net.Conn, to string) {
 	}
 }
 
-func playGuard(t *testing.T, doorOf func(peer string) string) {
+func playGuard(t *testing.T, note memberguard.Note, doorOf func(peer string) string) {
 	t.Helper()
 	authority := keyringtest.New(t)
 	system := actor.NewActorSystem(actor.WithDeadLetterThrottleInterval(time.Millisecond))
@@ -114,7 +127,7 @@ func playGuard(t *testing.T, doorOf func(peer string) string) {
 		}
 	})
 
-	cmd := rig.Talk(t, rig.Self(memberVariable+"="+string(rig.Must(json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a"), doorOf(b.Addr())})))))
+	cmd := rig.Talk(t, rig.Self(memberVariable+"="+string(rig.Must(json.Marshal(memberConfig{b.Addr(), authority.Issue(t, "a"), doorOf(b.Addr()), note})))))
 	var children [2]int
 	for i := range children {
 		children[i], err = strconv.Atoi(cmd.Line(patience.Within))

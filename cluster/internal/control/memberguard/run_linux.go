@@ -91,12 +91,17 @@ func (c *contacts) proveEnd(alive, ledger *os.File, stopped <-chan struct{}) {
 	case <-time.After(time.Until(until)):
 		return
 	}
-	_ = who.Note.MarkEnded() // else a restart of all members waits for the lease
+	noted := make(chan error, 1)
+	go func() { noted <- who.Note.MarkEnded() }() // a slow disk must not hold up the failover
 	others := maps.Clone(c.peers)
 	delete(others, who.Self.Name)
 	telling, stop := context.WithTimeout(context.Background(), max(time.Until(until), tryWithin(c.lease)))
 	defer stop()
 	testify(telling, others, c.lease, func(ctx context.Context, addr string) error { return who.tell(ctx, addr, who.Secret) })
+	select {
+	case <-noted: // without the note, a restart of all members waits for the lease
+	case <-time.After(who.Within):
+	}
 }
 
 // killOrphans ends the processes whose own guard was killed. The member does that at once, unless it is paused.
