@@ -22,7 +22,7 @@ import (
 type inbox struct {
 	// Departure.mu guards these.
 	sendBack func(envelope any, stamp Stamp)
-	taken    []unseen // from head on, the messages with the tickets after claimed, in order
+	taken    []unseen // the messages with the tickets after claimed begin at head, in order
 	head     int
 	claimed  uint64 // the latest ticket that has left the inbox while the door was open
 
@@ -55,11 +55,13 @@ func (b *inbox) takeThrough(ticket uint64) {
 	for ; b.claimed < ticket; b.claimed++ {
 		if b.head == len(b.taken) {
 			b.door.Lock()
-			b.taken, b.sent, b.head = b.sent, b.taken[:0], 0
+			b.taken, b.sent = b.sent, b.taken[:0]
 			b.door.Unlock()
+			b.head = 0
 		}
 		b.taken[b.head] = unseen{}
-		if b.head++; b.head == len(b.taken) && cap(b.taken) > keptCapacity {
+		b.head++
+		if b.head == len(b.taken) && cap(b.taken) > keptCapacity {
 			b.taken, b.head = nil, 0
 		}
 	}
@@ -68,7 +70,8 @@ func (b *inbox) takeThrough(ticket uint64) {
 // empty is called with both locks held.
 func (b *inbox) empty() []unseen {
 	left := slices.Concat(b.taken[b.head:], b.sent)
-	b.taken, b.head, b.sent = nil, 0, nil
+	b.taken, b.head = nil, 0
+	b.sent = nil
 	b.sentBack.Add(int64(len(left)))
 	return left
 }

@@ -283,7 +283,7 @@ func (c *Cell) DeliverSystem(msg any) {
 		return
 	}
 	if _, starts := msg.(*actor.Started); starts && c.interceptor != nil && c.isNextToContext {
-		c.interceptor.InvokeNested(msg) // Proto.Actor would only pass it on, and a middleware makes a context larger for good
+		c.interceptor.InvokeNested(msg) // Proto.Actor would only pass it on, and a middleware would enlarge the context for the actor's life
 		return
 	}
 	_, stops := msg.(*actor.Stop)

@@ -5,7 +5,7 @@ package sched
 //
 //go:noinline
 func GrowStack() byte {
-	var frame [4 << 10]byte // one of 3 KB and what the runtime holds in reserve would fit into 4 KB
+	var frame [4 << 10]byte // a frame of 3 KB and what the runtime holds in reserve would fit into 4 KB
 	return frame[depth]
 }
 

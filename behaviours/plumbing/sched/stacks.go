@@ -37,7 +37,9 @@ func checkedVerdict(r round, lanes []*Lane) verdict {
 		if r.held >= blindHold {
 			return verdict{open: slice}
 		}
-	} else if computing := mayCompute(); computing != nil {
+		return judge(r)
+	}
+	if computing := mayCompute(); computing != nil {
 		for at, l := range lanes {
 			r.handlers[at] = min(r.handlers[at], computing[l.address()])
 		}
