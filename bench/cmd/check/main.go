@@ -40,13 +40,13 @@ type step struct {
 }
 
 var steps = []step{
+	{"test", "go test ./...", (*runner).test}, // first, since the steps that write files would outdate its cached results
 	{"format", "every file is formatted", (*runner).format},
 	{"platforms", "all types are right for the platforms of the README and for 32 bits", (*runner).platforms},
 	{"lint", "go vet, and the other linters of .golangci.yml", (*runner).lint},
 	{"compatible", "nothing that the user docs of the latest release show is removed or changed without an upgrade step", (*runner).compatible},
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "install Consul 1.7.3, or with -release build 1.14.11", (*runner).install},
-	{"test", "go test ./...", (*runner).test},
 	{"former", "the examples and the manual's programs of the latest release work with today's source", (*runner).former},
 	{"race", "the tests of concurrent packages under the race detector, or with -release of all", (*runner).raceTests},
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},

@@ -34,9 +34,9 @@ func TestFuzzTargetsAreFoundInTheirPackages(t *testing.T) {
 }
 
 func TestChosenStepsKeepTheirOrder(t *testing.T) {
-	chosen, err := choose("test,lint", false)
-	if err != nil || len(chosen) != 2 || chosen[0].name != "lint" || chosen[1].name != "test" {
-		t.Fatalf("got %v, %v; want lint, then test", chosen, err)
+	chosen, err := choose("lint,test", false)
+	if err != nil || len(chosen) != 2 || chosen[0].name != "test" || chosen[1].name != "lint" {
+		t.Fatalf("got %v, %v; want test, then lint", chosen, err)
 	}
 	if all, err := choose("", true); err != nil || len(all) != len(steps) {
 		t.Fatalf("an empty choice gives %d steps, %v", len(all), err)

@@ -22,12 +22,16 @@ func (r *runner) long() error {
 	if err != nil {
 		return err
 	}
-	var env []string
+	args := []string{"-vet=off", "-timeout=45m", "-run", pattern}
 	if r.release {
-		env = []string{"GENDAC_ALL_CELLS=1"} // the table of faults in user code then plays every way
+		return r.goTest([]string{"GENDAC_ALL_CELLS=1"}, append(args, packages...)...) // the table of faults in user code then plays every way
 	}
-	return r.goTest(env, append([]string{"-vet=off", "-timeout=45m", "-run", pattern}, packages...)...)
+	return r.goTest(nil, slices.Concat(args, []string{"-skip", longForRelease}, packages)...)
 }
+
+// longForRelease are the long tests of this command itself, and the longest sweep of rollouts.
+const longForRelease = "^Test(TheGateFindsEachBreakOfWhatTheDocsShow|TheProgramsOfAReleaseJudgeTodaysSource|APlantedBugCountsOnlyIfSeedsFindIt|" +
+	"AnOutageDecidesNoTrial)$"
 
 // longTests returns a pattern for the names of the tests that call long.Test, and their packages.
 func (r *runner) longTests() (pattern string, packages []string, err error) {
@@ -72,7 +76,9 @@ var packagesRacedForRelease = []string{"cluster/gendactest/internal/platform", "
 const testsRacedForRelease = "^Test(Transcripts|EveryGrantComesBack|GarbageIsDropped|ATimerTakesItsTimeWhateverTheWallClocksDo|" +
 	"ASessionEndsThoughItsLeaderIsLostBehindOnDown|AnAnswerIsTakenBackOnceThoughItsLeaderIsLostBeforeTheDismissal|" +
 	"OnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader|AllMeansAlsoTheFailuresWithoutANote|" +
-	"ARequestIDLastsAsLongAsItsMessage|AnOutageDoesNotUseUpARequestID)$"
+	"ARequestIDLastsAsLongAsItsMessage|AnOutageDoesNotUseUpARequestID|ARequestIDLastsForADay|RepliesKeepToAQuarterOfTheDictionary|" +
+	"TheSuccessorOfAnAbandonedEntityIsTheOnlyWriterOfItsJournal|EveryWayOfATurnKeepsThePromises|DeliveriesAreBoundedAndTakeTurns|" +
+	"RepeatedPanicsLeaveTheGroupItsTime)$"
 
 // raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long and slow tests, pure packages and tools.
 func (r *runner) raceTests() error {
