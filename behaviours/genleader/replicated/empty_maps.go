@@ -13,11 +13,11 @@ type emptyMaps map[string]bool
 func emptyMapsOf(state any) emptyMaps {
 	empty := emptyMaps{}
 	if hasOmittedMap(reflect.TypeOf(state), map[reflect.Type]bool{}) {
-		referenceWalk{visit: enterAll, mapField: func(place string, m reflect.Value) {
+		referenceWalk{visit: enterAll, mapField: func(at trail, m reflect.Value) {
 			if !m.IsNil() && m.Len() == 0 {
-				empty[place] = true
+				empty[at.String()] = true
 			}
-		}}.walk("state", reflect.ValueOf(state))
+		}}.over(state)
 	}
 	return empty
 }
@@ -27,14 +27,14 @@ func (e emptyMaps) restore(state any) {
 	if len(e) == 0 {
 		return
 	}
-	referenceWalk{changes: true, visit: enterAll, mapField: func(place string, m reflect.Value) {
-		if e[place] && m.IsNil() && m.CanSet() {
+	referenceWalk{changes: true, visit: enterAll, mapField: func(at trail, m reflect.Value) {
+		if m.IsNil() && m.CanSet() && e[at.String()] {
 			m.Set(reflect.MakeMap(m.Type()))
 		}
-	}}.walk("state", reflect.ValueOf(state))
+	}}.over(state)
 }
 
-func enterAll(string, reflect.Value) bool { return true }
+func enterAll(trail, reflect.Value) bool { return true }
 
 func isOmittedMap(field reflect.StructField) bool {
 	return field.Type.Kind() == reflect.Map && strings.Contains(field.Tag.Get("json"), ",omitempty")

@@ -2,11 +2,9 @@ package shape
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
@@ -26,7 +24,7 @@ func Drifts(name string, p any) []Drift {
 	for _, e := range w.extents {
 		if e.from < widest.to {
 			first, second := min(widest.path, e.path), max(widest.path, e.path)
-			w.note(first, shared, "and "+second+" share memory, and are two copies once they are loaded: keep an index or a key in one place")
+			w.note(first, "shared", "and "+second+" share memory, and are two copies once they are loaded: keep an index or a key in one place")
 		}
 		if e.to > widest.to {
 			widest = e
@@ -35,19 +33,6 @@ func Drifts(name string, p any) []Drift {
 	slices.SortFunc(w.drifts, func(a, b Drift) int { return cmp.Compare(a.Consent, b.Consent) })
 	return w.drifts
 }
-
-// CheckSharing returns an error if two parts of the value that p points to share memory. It takes what Drifts takes.
-func CheckSharing(name string, p any) error {
-	for _, d := range Drifts(name, p) {
-		if strings.HasSuffix(d.Consent, " "+shared) {
-			return errors.New(d.Text)
-		}
-	}
-	return nil
-}
-
-// shared ends the consent to shared memory.
-const shared = "shared"
 
 // An extent is the memory that a pointer, slice or map refers to.
 type extent struct {
