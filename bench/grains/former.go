@@ -20,7 +20,7 @@ func buildFormer(commit string) (string, error) {
 	const script = `set -e
 		[ -d "$1" ] || { mkdir -p "$1.part" && git -C ../.. archive -o "$1.tar" "$2" && tar -xf "$1.tar" -C "$1.part" && rm "$1.tar" && mv "$1.part" "$1"; }
 		rm -f "$1"/bench/grains/*.go && cp ./*.go "$1/bench/grains"
-		mkdir -p "$1/bench/internal" && cp -r ../internal/piped "$1/bench/internal"
+		mkdir -p "$1/bench/internal" && cp -r ../internal/piped ../internal/remotetls "$1/bench/internal"
 		go build -C "$1/bench/grains" -buildvcs=false -o "$1/grains" .`
 	build := exec.Command("sh", "-c", script, "sh", dir, commit)
 	build.Stderr = os.Stderr

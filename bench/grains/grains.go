@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"os"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -16,6 +17,8 @@ import (
 	"github.com/asynkron/protoactor-go/remote"
 	"github.com/labstack/echo"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/gendac/gendac/bench/internal/remotetls"
 )
 
 // refresh is how often automanaged.New looks for members.
@@ -43,10 +46,16 @@ func startGrains(ctx context.Context, number int, addrs, discovery []string) (ma
 		return nil, err
 	}
 	host, port, found := own.Addr().String(), int(own.Port()), server.Listener.Addr().(*net.TCPAddr).Port
+	var options []remote.ConfigOption
+	if secret := os.Getenv("GENDAC_SECRET"); secret != "" {
+		if options, err = remotetls.Options(secret); err != nil {
+			return nil, err
+		}
+	}
 	system := actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) }))
 	kind := protocluster.NewKind("counter", actor.PropsFromProducer(func() actor.Actor { return &grain{} }))
 	c := protocluster.New(system, protocluster.Configure("bench", automanaged.NewWithTesting(refresh, found, server, discovery...),
-		disthash.New(), remote.Configure(host, port), protocluster.WithKinds(kind)))
+		disthash.New(), remote.Configure(host, port, options...), protocluster.WithKinds(kind)))
 	server.GET("/_health", func(e echo.Context) error {
 		return e.JSON(http.StatusOK, automanaged.NewNode("bench", system.ID, host, port, found, c.GetClusterKinds()))
 	})

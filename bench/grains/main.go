@@ -7,7 +7,7 @@
 //	taskset -c 0 go run -C bench/grains . -only overload
 //
 // The grains have the automanaged provider and the disthash lookup, and gendac has its data on disk and a guard. Both have their default
-// timing. BenchmarkManyMembers of cluster/gendactest measures large clusters in virtual time.
+// timing, and both speak TLS if GENDAC_SECRET is set. BenchmarkManyMembers of cluster/gendactest measures large clusters in virtual time.
 package main
 
 import (

@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/remote"
 
 	"github.com/gendac/gendac/actors/active"
+	"github.com/gendac/gendac/bench/internal/remotetls"
 	"github.com/gendac/gendac/bench/rig/porttest"
 	"github.com/gendac/gendac/cluster/node"
 	"github.com/gendac/gendac/cluster/program"
@@ -37,7 +38,7 @@ type client struct {
 func startBare(isPlain bool) (_ side, err error) {
 	var options []remote.ConfigOption
 	if !isPlain {
-		if options, err = withTLS(); err != nil {
+		if options, err = remotetls.Options(rand.Text()); err != nil {
 			return side{}, err
 		}
 	}
