@@ -194,7 +194,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.role.leave()
 		entry, leave := app.Enter(h.entry(ctx, fx))
 		leaving := departure.Of(entry)
-		leaving.IsPatient = h.cfg.Limits.Patient
+		leaving.IsPatient, leaving.IsUnchecked = h.cfg.Limits.Patient, h.cfg.Limits.StopTimeout == UncheckedStopTimeout
 		leaving.DrainTimeout, leaving.CallGrace = drain.Times(h.cfg.Limits.DrainTimeout, h.cfg.Limits.CallGrace)
 		h.role = heldRole{departure: leaving, context: entry, end: leave}
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})

@@ -30,13 +30,17 @@ type Limits struct {
 	// Order makes the instance wait for Admit before it enters or leaves a role. Nil: it does not.
 	Order *app.Order `json:",omitempty"`
 	// Patient says that StopTimeout is PatientStopTimeout because the user has set no limit. It is then only for healthy instances, and Slow
-	// lists a stop or an unchecked Receive that takes long.
+	// lists a stop that takes long.
 	Patient bool `json:",omitempty"`
 }
 
 // PatientStopTimeout is the stop timeout that a program derives for Go code by default. A tree of actors gets nine tenths of it, which
 // is a minute.
 const PatientStopTimeout = 67 * time.Second
+
+// UncheckedStopTimeout is the stop timeout that a program derives for HangAfter(Never). With any other, Slow lists a Receive that takes long
+// and has no check.
+const UncheckedStopTimeout = 70 * time.Second
 
 // unwellStopTimeout replaces PatientStopTimeout for an application without actors that has failed its check.
 const unwellStopTimeout = 15 * time.Second

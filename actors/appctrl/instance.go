@@ -251,7 +251,7 @@ func (i *instance) deliver(c actor.Context, msg any, through *doors.Message) {
 		}
 		msg = call
 	}
-	if i.watch == nil && departure.Of(i.ctx).IsPatient {
+	if i.watch == nil && !departure.Of(i.ctx).IsUnchecked {
 		defer i.timed("in one message", waits.Of(i.ctx.System()).Hang).stop()
 	}
 	i.watch.ReceiveBegins()

@@ -171,21 +171,33 @@ func TestWhatCutsThePatienceOfAStopShort(t *testing.T) {
 }
 
 func TestALongReceiveIsNamedAndNotRestarted(t *testing.T) {
-	reports := &play{receive: func(*app.Context, any) { time.Sleep(25 * time.Second) }}
-	byDefault(t, reports.instance, func(t *testing.T, s *stage) {
-		for range 2 {
-			s.do(2, nil)
-			time.Sleep(13 * time.Second)
-			during := fmt.Sprint(appctrl.Slow(s.system))
-			time.Sleep(13 * time.Second)
-			if after := appctrl.Slow(s.system); !strings.Contains(during, "is slow in one message, in appctrl_test.") || len(after) > 0 {
-				t.Errorf("slow are %s, and then %v", during, after)
-			}
-		}
-		if got := s.reported(); strings.Contains(got, "stopping") {
-			t.Error(got)
-		}
-	})
+	for name, c := range map[string]struct {
+		limits  func(*appctrl.Limits)
+		isNamed bool
+	}{
+		"in a program":     {func(*appctrl.Limits) {}, true},
+		"in a file":        {func(l *appctrl.Limits) { l.StopTimeout, l.Patient = 0, false }, true},
+		"with Hold":        {func(l *appctrl.Limits) { l.RetryStop, l.Patient = true, false }, true},
+		"HangAfter(Never)": {func(l *appctrl.Limits) { l.StopTimeout, l.Patient = appctrl.UncheckedStopTimeout, false }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			reports := &play{receive: func(*app.Context, any) { time.Sleep(25 * time.Second) }}
+			byDefault(t, reports.instance, func(t *testing.T, s *stage) {
+				for range 2 {
+					s.do(2, nil)
+					time.Sleep(13 * time.Second)
+					during := fmt.Sprint(appctrl.Slow(s.system))
+					time.Sleep(13 * time.Second)
+					if after := appctrl.Slow(s.system); strings.Contains(during, "is slow in one message, in appctrl_test.") != c.isNamed || len(after) > 0 {
+						t.Errorf("slow are %s, and then %v", during, after)
+					}
+				}
+				if got := s.reported(); strings.Contains(got, "stopping") {
+					t.Error(got)
+				}
+			}, func(cfg *appctrl.Config) { c.limits(&cfg.Limits) })
+		})
+	}
 }
 
 // callAside makes one attempt, in a goroutine.

@@ -47,11 +47,7 @@ type limits struct {
 // Never, for HangAfter, lets a message take any time.
 const Never time.Duration = -1
 
-const (
-	leastStopTimeout = 30 * time.Second
-	// uncheckedStopTimeout is for Never. It differs from appctrl.PatientStopTimeout, under which a long message raises an alarm.
-	uncheckedStopTimeout = 70 * time.Second
-)
+const leastStopTimeout = 30 * time.Second
 
 // App declares an application for Group.With. It panics if run is nil.
 func App[R Runnable](name string, run R) Application {
@@ -132,7 +128,7 @@ func (l limits) stopTimeout() time.Duration {
 	case l.hangAfter == 0 && !l.asOf07:
 		return appctrl.PatientStopTimeout
 	case l.hangAfter == Never && !l.asOf07:
-		return uncheckedStopTimeout
+		return appctrl.UncheckedStopTimeout
 	}
 	timeout := max(leastStopTimeout, l.hangAfter*5/2)
 	if l.isPlain && l.hangAfter != Never {

@@ -54,8 +54,10 @@ type Departure struct {
 
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
 	IsOrderly atomic.Bool
-	// IsPatient is appctrl.Limits.Patient. It is set before the role is used, as are the next two.
+	// IsPatient is appctrl.Limits.Patient. It is set before the role is used, as are the next three.
 	IsPatient bool
+	// IsUnchecked says that the user lets a message take any time.
+	IsUnchecked bool
 	// DrainTimeout bounds the phase Draining, and CallGrace the part of it for which open calls are waited for.
 	DrainTimeout, CallGrace time.Duration
 	// Overtime is the time.Duration for which a stop has waited for the functions of Go. The actors get it on top of the stop timeout,
