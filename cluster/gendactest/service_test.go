@@ -16,6 +16,7 @@ import (
 // A bank is a replicated database as it is outside of the cluster: one server on each machine, whose log outlives members.
 type bank struct {
 	mu      sync.Mutex
+	lax     string        // this member is asynchronous all the same
 	sync    bool          // a write is acknowledged when the standbys have it that the primary waits for
 	mute    bool          // a server that is stopped tells no position
 	rearms  time.Duration // how long a server takes to leave a maintenance
@@ -176,7 +177,10 @@ func (c clerk) Probe(_ context.Context, at app.Site) (p app.Probe, err error) {
 	return p, c.on(at.Member, func(s *server) {
 		c.bank.replicate()
 		p = app.Probe{Role: s.role, Position: uint64(len(s.log)), HasPosition: !c.bank.mute || s.role != app.FoundStopped, HasSync: c.bank.sync}
-		if !c.bank.sync || s.role != app.FoundActive {
+		if at.Member == c.bank.lax {
+			p.HasSync = false
+		}
+		if !p.HasSync || s.role != app.FoundActive {
 			return
 		}
 		for member, other := range c.bank.servers {
@@ -389,4 +393,13 @@ func TestASynchronousServiceLosesNothing(t *testing.T) {
 	site = strings.Replace(site, "{probe: {}}", "{command: [db], promote: [up], demote: [down], probe: {command: [ask]}}", 1)
 	site = strings.Replace(site, "[m1, m2], run: [db], standby: 1", "[m1, m2, m3], run: [db], standby: 2", 1)
 	Run(t, parse(t, site), b.apps(), append(b.options(), Seeds(2))...)
+}
+
+func TestAServiceThatBecomesAsynchronousInAMoveStillFailsOver(t *testing.T) {
+	for name, move := range map[string]string{"switchover": "2s switchover db", "failover": "2s kill m1 for 3s"} {
+		t.Run(name, func(t *testing.T) {
+			b := &bank{sync: true, lax: "m2"}
+			b.tell(t, bankSite, move+"\n15s kill m2 for 30s", false).wants(t, "m1 m2 m1")
+		})
+	}
 }

@@ -60,7 +60,7 @@ func (a *agent) take(w *watch, ev probed) {
 			if w.claims.putOffDrop(&found, stored, ev.at, ev.leaseEnd.Add(-a.spec.Spec.Timing.Lease.Std())) {
 				peak.Synced = w.floor.syncedBefore(peak) // the dropped member has not confirmed the probe's position
 			}
-			w.claims.claim(&found)
+			w.claims.claim(&found, stored)
 			if found.HasPosition {
 				w.floor.trail(peak, ev.at, step)
 			}

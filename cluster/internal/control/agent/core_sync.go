@@ -39,9 +39,11 @@ func (c *claims) putOffDrop(found *record.Probe, stored record.Mark, now, leased
 	return true
 }
 
-// claim numbers the list of a probe that has found the active.
-func (c *claims) claim(found *record.Probe) {
-	if found.HasSync != c.has || !slices.Equal(found.Sync, c.latest) {
+// claim numbers the list of a probe that has found the active. A new activation inherits from its predecessor that the service is
+// synchronous, under the number zero. So the lack of a list is news to the leader then.
+func (c *claims) claim(found *record.Probe, stored record.Mark) {
+	isMistaken := stored.SyncNumber == c.number && stored.HasSync != found.HasSync
+	if isMistaken || found.HasSync != c.has || !slices.Equal(found.Sync, c.latest) {
 		c.number++
 		c.has, c.latest, c.open = found.HasSync, found.Sync, union(c.open, found.Sync)
 	}

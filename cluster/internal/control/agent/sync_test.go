@@ -13,7 +13,7 @@ func TestAnActiveIsBoundToAMemberUntilItsRemovalIsStored(t *testing.T) {
 	var c claims
 	lists := []*record.Probe{{HasSync: true}, {HasSync: true, Sync: []string{"b1"}}, {HasSync: true}}
 	for _, p := range lists {
-		c.claim(p)
+		c.claim(p, record.Mark{})
 	}
 	for i, want := range [][]string{{"b1"}, {"b1"}, nil} { // the leader stores them one after the other
 		stored := record.Mark{HasSync: true, Sync: lists[i].Sync, SyncNumber: lists[i].SyncNumber}
