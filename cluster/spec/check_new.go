@@ -35,7 +35,7 @@ func (s *Spec) flaws() (all []Error) {
 		if p := a.Postgres; p != nil && p.Synchronous == nil && p.lowersCommit() {
 			all = append(all, Error{
 				Field: field + ".postgres.settings.synchronous_commit", Value: p.Settings["synchronous_commit"],
-				Problem: "lets a failover lose acknowledged commits: take it out, or write synchronous: false",
+				Problem: "can let a failover lose acknowledged commits: set it to on or remote_apply, or write synchronous: false",
 			})
 		}
 	}
