@@ -48,6 +48,9 @@ func do(n *node.Node, verb string) (off int, err error) {
 		_ = bank.Cast(ctx, n.System(), false)
 		after, err := bank.Call(ctx, n.System(), false)
 		return after.Credited - before.Credited - 1, err
+	case "credited":
+		err = bank.Read(ctx, n.System(), func(b *books) { off = b.Credited })
+		return off, err
 	case "lead":
 		var g *genleader.Group
 		if g, err = bank.Group(ctx, n.System()); err == nil {

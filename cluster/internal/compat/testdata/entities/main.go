@@ -1,5 +1,5 @@
 // Entities DIRECTORY REQUEST starts a cluster of one member, deposits 10 under the id REQUEST into 20 accounts with JSON state and 20
-// with protobuf state, and prints the balances that they reply.
+// with protobuf state, and prints the balances that they reply. With a third argument, ids last for the default time.
 package main
 
 import (
@@ -66,6 +66,9 @@ func main() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	config := entity.Config{Remember: 100 * 365 * 24 * time.Hour} // the recorded replies must outlast the test data
+	if len(os.Args) > 3 {
+		config.Remember = 0
+	}
 	n := must(node.Start(node.Config{Name: "a", Spec: must(spec.Parse([]byte(file))), DataDir: os.Args[1], Apps: app.Registry{
 		"json":     entity.OfProps("json", genserver.Props(func() genserver.Server { return &jsonAccount{} }), config).App(),
 		"protobuf": entity.OfProps("protobuf", genserver.Props(func() genserver.Server { return &protobufAccount{} }), config).App(),
@@ -75,6 +78,13 @@ func main() {
 		for i := range 20 {
 			reply := must(entity.CallOnce[*wrapperspb.Int64Value](ctx, accounts, fmt.Sprint("customer/", i), os.Args[2], wrapperspb.Int64(10)))
 			fmt.Printf("[%d]", reply.GetValue())
+		}
+		// A group that starts with such replies stores the hours by which they age.
+		for config.Remember == 0 && os.Args[2] != "first" {
+			if _, has := n.Dict().Find("entity/" + group + "/served"); has {
+				break
+			}
+			time.Sleep(must(50*time.Millisecond, ctx.Err()))
 		}
 	}
 	must(0, n.Stop(ctx, node.Force()))
