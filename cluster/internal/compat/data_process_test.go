@@ -21,7 +21,7 @@ const pairOfAB = application + "groups: [{name: pair, members: [a, b], pair: {ac
 //	go test -tags process ./cluster/internal/compat -run TestDataOfEachReleaseOpens/RELEASE -record RELEASE
 func TestDataOfEachReleaseOpens(t *testing.T) {
 	t.Parallel()
-	for i, release := range []string{first, second, third, fourth, fifth, sixth, seventh, eighth} {
+	for i, release := range []string{first, second, third, fourth, fifth, sixth, seventh, eighth, ninth} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			archive := abs(t, "testdata", release+".tar.gz")

@@ -44,3 +44,25 @@ func TestReplicasAgreeOnPanicsInAnUpgradeAndItsRollback(t *testing.T) {
 		}
 	}
 }
+
+// TestUndonePanicsOfARelease replays a log with a panic between two transfers. The archive is made with -record RELEASE.
+func TestUndonePanicsOfARelease(t *testing.T) {
+	t.Parallel()
+	archive := abs(t, "testdata", ninth+"-panics.tar.gz")
+	if *recorded == ninth {
+		dir := t.TempDir()
+		rig.Write(t, dir, "cluster.yaml", "{cluster: books, members: {a: {addr: '127.0.23.16:7231'}}}", 0o600)
+		m := startQueue(t, dir, program(t, ninth, "books"), "a")
+		contains(t, m.ask("transfer"), "0 <nil>")
+		contains(t, m.ask("panic"), "between debit and credit")
+		contains(t, m.ask("transfer"), "0 <nil>")
+		m.Kill() // a stop would store a snapshot
+		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "cluster.yaml", "a")
+	}
+	dir := t.TempDir()
+	run(t, dir, "tar", "-xzf", archive)
+	m := startQueue(t, dir, program(t, head, "books"), "a")
+	if off, credited := m.ask("transfer"), m.ask("credited"); off != "0 <nil>" || credited != "3 <nil>" {
+		t.Errorf("the books are off by %q, and have %q credits", off, credited)
+	}
+}

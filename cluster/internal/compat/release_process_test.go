@@ -23,6 +23,7 @@ const (
 	sixth   = "e2884430"
 	seventh = "ecfa5f64"
 	eighth  = "bbfa6c4a"
+	ninth   = "708fb000"
 	latest  = eighth // the release from which members roll
 	head    = "work-tree"
 
@@ -97,14 +98,18 @@ func gendac(t *testing.T, release string) string {
 	return build(t, source(t, release), rig.Command)
 }
 
-// program returns a program of testdata, built with today's source or with that of a release. A release needs the copy that the latest
-// release has: today's may use packages that have moved since.
+// program returns a program of testdata, built with today's source or with that of a release. An older release needs the copy that the
+// latest release has: today's may use packages that have moved since.
 func program(t *testing.T, release, name string) string {
 	t.Helper()
 	if release == head {
 		return build(t, root, abs(t, "testdata", name, "main.go"))
 	}
-	return build(t, source(t, release), abs(t, source(t, latest), "cluster/internal/compat/testdata", name, "main.go"))
+	from := latest
+	if release == ninth {
+		from = ninth
+	}
+	return build(t, source(t, release), abs(t, source(t, from), "cluster/internal/compat/testdata", name, "main.go"))
 }
 
 // sharedProgram returns a program of testdata that uses only what the manual shows, built with the latest release and with today's source.

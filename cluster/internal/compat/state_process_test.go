@@ -13,25 +13,30 @@ import (
 
 // The archives of this file are made as those of TestDataOfEachReleaseOpens are: with -run NAME -record RELEASE.
 
-// TestEntitiesOfARelease opens states and remembered replies, both as JSON and as protobuf.
+// TestEntitiesOfARelease opens states and remembered replies, both as JSON and as protobuf. The replies of 0.9 age by the hours of the
+// default time, to which the age of the archive is one outage.
 func TestEntitiesOfARelease(t *testing.T) {
 	t.Parallel()
-	archive := abs(t, "testdata", third+"-entities.tar.gz")
-	deposit := func(release, dir, request string, balance int) {
-		t.Helper()
-		out := run(t, ".", program(t, release, "entities"), abs(t, dir, "a"), request)
-		contains(t, out, strings.Repeat(fmt.Sprintf("[%d]", balance), 40))
+	for release, more := range map[string][]string{third: nil, ninth: {"default"}} {
+		t.Run(release, func(t *testing.T) { // not in parallel: the address is part of the data
+			archive := abs(t, "testdata", release+"-entities.tar.gz")
+			deposit := func(release, dir, request string, balance int) {
+				t.Helper()
+				out := run(t, ".", program(t, release, "entities"), append([]string{abs(t, dir, "a"), request}, more...)...)
+				contains(t, out, strings.Repeat(fmt.Sprintf("[%d]", balance), 40))
+			}
+			if *recorded == release {
+				dir := t.TempDir()
+				deposit(release, dir, "first", 10)
+				deposit(release, dir, "second", 20)
+				run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
+			}
+			dir := t.TempDir()
+			run(t, dir, "tar", "-xzf", archive)
+			deposit(head, dir, "first", 10) // the remembered reply
+			deposit(head, dir, "third", 30)
+		})
 	}
-	if *recorded == third {
-		dir := t.TempDir()
-		deposit(third, dir, "first", 10)
-		deposit(third, dir, "second", 20)
-		run(t, dir, "tar", "--owner=0", "--group=0", "-czf", archive, "a")
-	}
-	dir := t.TempDir()
-	run(t, dir, "tar", "-xzf", archive)
-	deposit(head, dir, "first", 10) // the remembered reply
-	deposit(head, dir, "third", 30)
 }
 
 // TestMessagesOfARelease opens the directory of an admitted member, with durable messages, reminders and the reply to a Go type.
