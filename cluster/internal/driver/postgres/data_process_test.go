@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/gendac/gendac/bench/rig"
 	"github.com/gendac/gendac/cluster/internal/driver"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe"
 	"github.com/gendac/gendac/cluster/internal/driver/recipe/recipetest"
@@ -55,9 +57,21 @@ func TestDataThatIsRestoredOrGoneIsPromotedOnlyByForce(t *testing.T) {
 
 	t.Log("the operator accepts the loss")
 	a.Env = []string{database, "GENDAC_FORCED=1"}
+	for i := range 20_000 { // so that the copy of b's commits takes a while
+		p.Must(os.WriteFile(b.Path("data", "ballast"+strconv.Itoa(i)), nil, 0o644))
+	}
 	a.Promote()
-	p.want(a, "insert into t values (2)", "")
+
+	t.Log("a hook comes during that copy, when b has fetched a history with which its server does not start")
+	rig.Patience{Within: time.Minute, Every: time.Millisecond}.Until(t, "the copy has begun", func() bool {
+		copies, _ := filepath.Glob(b.Path("data.*"))
+		return len(copies) > 0
+	})
+	history, err := os.ReadFile(a.Path("data", "pg_wal", "00000002.history"))
+	p.Must(err)
+	p.Must(os.WriteFile(b.Path("data", "pg_wal", "00000002.history"), history, 0o644))
 	b.Follow()
+	p.want(a, "insert into t values (2)", "")
 	b.Await(replicating)
 	p.awaitRows(b, "2")
 

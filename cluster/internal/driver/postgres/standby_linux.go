@@ -79,7 +79,8 @@ func (k *keeper) join(ctx, life context.Context, f facts) (settled bool, err err
 		}
 	default:
 	}
-	if err := k.keepDiverged(ctx, mine, own, theirs.lineage); err != nil {
+	// No hook may interrupt the copy: a server that has fetched the primary's history does not start again before it is rewound.
+	if err := k.keepDiverged(life, mine, own, theirs.lineage); err != nil {
 		return false, fmt.Errorf("keeping the commits that %s lacks: %w", f.active.Member, err)
 	}
 	if way == byCloning {
