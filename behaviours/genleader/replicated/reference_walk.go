@@ -114,7 +114,7 @@ type inside struct {
 
 type openField struct {
 	index        int
-	text         string // of its turn
+	text         string // what the field adds to the name of a place
 	isOmittedMap bool
 }
 
@@ -130,7 +130,8 @@ func insideOf(t reflect.Type) *inside {
 	} else if kind == reflect.Struct {
 		for field := range t.Fields() {
 			isOmitted := field.IsExported() && isOmittedMap(field)
-			if isOmitted || ((field.IsExported() || field.Anonymous) && !isClosed(field.Type)) {
+			isEncoded := field.IsExported() || field.Anonymous
+			if isOmitted || (isEncoded && !isClosed(field.Type)) {
 				in.fields = append(in.fields, openField{field.Index[0], "." + exactName(field), isOmitted})
 			}
 		}
