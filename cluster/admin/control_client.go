@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
+
+	"connectrpc.com/connect/v2"
 
 	"github.com/gendac/gendac/cluster/internal/operate/adminv1"
 	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
@@ -26,6 +29,10 @@ func (r remoteControls) api() adminv1.ControlClient { return adminv1.NewControlC
 
 // Ask implements Controls.
 func (r remoteControls) Ask(ctx context.Context, w model.Wish) (model.Wish, error) {
+	ctx, call := connect.NewClientContext(ctx)
+	if isFromNow := w.Until != w.Until.Round(0); isFromNow { // only != shows the monotonic reading
+		call.RequestHeader().Set(adminwire.HeaderLasts, time.Until(w.Until).Round(time.Millisecond).String())
+	}
 	stored, err := order(ctx, r.client, r.api().Ask, &adminv1.AskRequest{Wish: adminwire.WishOut(w)})
 	if err != nil {
 		return w, err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"connectrpc.com/connect/v2"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/gendac/gendac/cluster/admin"
@@ -48,6 +49,9 @@ func (a *controlAPI) Ask(ctx context.Context, r *adminv1.AskRequest) (*adminv1.W
 	if err != nil {
 		return nil, err
 	}
+	if w.Until, err = endOfWish(ctx, w.Until); err != nil {
+		return nil, err
+	}
 	w.ID, w.At, w.State, w.Begun, w.Reason, w.Code = 0, time.Time{}, model.Open, false, "", ""
 	call := CallOf(ctx)
 	w.Caller, w.By, w.Why = call.Caller, cmp.Or(w.By, call.By), cmp.Or(w.Why, call.Why)
@@ -56,6 +60,20 @@ func (a *controlAPI) Ask(ctx context.Context, r *adminv1.AskRequest) (*adminv1.W
 	}
 	keptElsewhere(ctx) // as a wish
 	return adminwire.WishOut(w), nil
+}
+
+// endOfWish returns the date of the request, unless its header gives a duration.
+func endOfWish(ctx context.Context, date time.Time) (time.Time, error) {
+	call, isRPC := connect.CallInfoForServerContext(ctx)
+	if !isRPC || call.RequestHeader().Get(adminwire.HeaderLasts) == "" {
+		return date, nil
+	}
+	text := call.RequestHeader().Get(adminwire.HeaderLasts)
+	lasts, err := time.ParseDuration(text)
+	if err != nil {
+		return date, fmt.Errorf("%w: %s: %.40q: want a duration, such as 30m", admin.ErrBadRequest, adminwire.HeaderLasts, text)
+	}
+	return time.Now().Add(lasts), nil
 }
 
 // Await implements the procedure of that name.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/operate/adminwire"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -151,6 +152,30 @@ func TestAWishIsAskedAwaitedAndTakenBack(t *testing.T) {
 	d.giveUp = cancel
 	if w, err := c.Await(ctx, 8); !errors.Is(err, context.Canceled) || w.ID != 8 || !strings.Contains(err.Error(), "b1 is away") {
 		t.Errorf("one that stays open: %+v, %v", w, err)
+	}
+}
+
+// TestAWishEndsWhateverTheCallersClockSays relies on the member's rule that a time with a monotonic reading means a duration.
+func TestAWishEndsWhateverTheCallersClockSays(t *testing.T) {
+	d := &desk{}
+	c, date := serve(t, d).Controls(), time.Now().Add(time.Hour).Round(0).UTC()
+	for _, until := range []time.Time{{}, date, time.Now().Add(time.Hour)} {
+		if _, err := c.Ask(t.Context(), model.Wish{What: model.Block, Member: "a1", Until: until}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const ask, behind = "/gendac.admin.v1.Control/Ask", `{"wish": {"what": "block", "member": "a1", "until": "2001-01-01T01:00:00Z"}}`
+	request(t, d, "POST", ask, behind, adminwire.HeaderLasts, "1h")
+	if _, body := request(t, d, "POST", ask, behind, adminwire.HeaderLasts, "soon"); !strings.Contains(body, `Gendac-Lasts: \"soon\"`) || len(d.asked) != 4 {
+		t.Fatalf("%d wishes, and for a bad duration: %s", len(d.asked), body)
+	}
+	if !d.asked[0].Until.IsZero() || d.asked[1].Until != date {
+		t.Errorf("no end and a date have become %v and %v", d.asked[0].Until, d.asked[1].Until)
+	}
+	for _, w := range d.asked[2:] {
+		if w.Until == w.Until.Round(0) || time.Until(w.Until).Round(10*time.Minute) != time.Hour {
+			t.Errorf("an hour from now has become %v", w.Until)
+		}
 	}
 }
 

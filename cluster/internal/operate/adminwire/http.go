@@ -15,6 +15,8 @@ const (
 	// HeaderBy says who gives an order, and HeaderWhy why. Other characters than those of ASCII are written as in URLs.
 	HeaderBy  = "Gendac-By"
 	HeaderWhy = "Gendac-Reason"
+	// HeaderLasts gives the end of a wish as a duration, so that the caller's clock does not matter. A member of 0.8 would refuse a new field.
+	HeaderLasts = "Gendac-Lasts"
 	// HeaderMember names the member that has to answer, if that is not the one that is asked.
 	HeaderMember = "Gendac-Member"
 	// HeaderRequestID and HeaderTimeout belong to a call of an entity.
