@@ -33,7 +33,12 @@ func (r *runner) compatible() error {
 		}
 	}
 	fmt.Fprintf(r.out, "   promised by %s: %s\n", latestRelease, promised)
-	return keeps(r.root, promised)
+	released, errReleased := os.ReadFile(filepath.Join(dir, "CHANGELOG.md"))
+	changelog, errLog := os.ReadFile(r.path("CHANGELOG.md"))
+	if err := errors.Join(errReleased, errLog); err != nil {
+		return err
+	}
+	return keeps(r.root, promised, upgradeSteps(string(changelog), string(released)))
 }
 
 // unpack writes the files of a release into a directory.
@@ -46,14 +51,12 @@ func (r *runner) unpack(release, dir string) error {
 	return err
 }
 
-// keeps returns an error that lists what the module in a directory breaks of a promise without an upgrade step.
-func keeps(dir string, promised surface) error {
-	now, _, errSource := surfaceOf(dir)
-	changelog, errLog := os.ReadFile(filepath.Join(dir, "CHANGELOG.md"))
-	if err := errors.Join(errSource, errLog); err != nil {
+// keeps returns an error that lists what the module in a directory breaks of a promise without one of the upgrade steps.
+func keeps(dir string, promised surface, steps string) error {
+	now, _, err := surfaceOf(dir)
+	if err != nil {
 		return err
 	}
-	steps := upgradeSteps(string(changelog))
 	hasStep := func(name string) bool { return strings.Contains(steps, "`"+name+"`") }
 	dirs := map[string]bool{} // has the public packages: one step serves all names of a package that is gone
 	for _, is := range now {
@@ -76,19 +79,19 @@ func keeps(dir string, promised surface) error {
 		return nil
 	}
 	slices.Sort(breaks)
-	return fmt.Errorf("keep these, or name each in backquotes in CHANGELOG.md, under %q of %q:\n\t%s", stepsHeading, unreleasedHeading, strings.Join(breaks, "\n\t"))
+	return fmt.Errorf("keep these, or name each in backquotes in CHANGELOG.md, under %q of the next release:\n\t%s", stepsHeading, strings.Join(breaks, "\n\t"))
 }
 
-const (
-	unreleasedHeading = "## Unreleased"
-	stepsHeading      = "### Upgrade steps"
-)
+const stepsHeading = "### Upgrade steps"
 
-// upgradeSteps returns the text of the steps from the latest release to the work tree.
-func upgradeSteps(changelog string) string {
-	_, unreleased, _ := strings.Cut(changelog, "\n"+unreleasedHeading+"\n")
-	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
-	_, steps, _ := strings.Cut(unreleased, stepsHeading+"\n")
-	steps, _, _ = strings.Cut(steps, "\n### ")
+// upgradeSteps returns the text of the steps in those sections of a changelog that the changelog of the latest release lacks.
+func upgradeSteps(changelog, released string) (steps string) {
+	for section := range strings.SplitSeq(changelog, "\n## ") {
+		if name, _, _ := strings.Cut(section, "\n"); !strings.Contains(released, "\n## "+name+"\n") {
+			_, own, _ := strings.Cut(section, stepsHeading+"\n")
+			own, _, _ = strings.Cut(own, "\n### ")
+			steps += own
+		}
+	}
 	return steps
 }

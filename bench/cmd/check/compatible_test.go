@@ -13,7 +13,6 @@ var smallRelease = map[string]string{
 	"go.mod":                     "module m\ngo 1.26\nrequire github.com/spf13/pflag v1.0.0\nreplace github.com/spf13/pflag => ./pflag",
 	"pflag/go.mod":               "module github.com/spf13/pflag",
 	"pflag/set.go":               "package pflag; type FlagSet struct{}; func (*FlagSet) Bool(string, bool, string) {}",
-	"CHANGELOG.md":               "# Changelog\n\n## Unreleased\n\n### Changed\n\n- 'admin.Dial'\n\n### Upgrade steps\n\n- 'admin' has changed. None.\n\n## 0.1\n\n### Upgrade steps\n\n- 'admin.Dial'\n",
 	helpFile:                     "$ gendac halt --help\n  -f, --file string   a file\n      --wait duration   how long\n      --secretly   unshown\n$ gendac ui --help\n",
 	"README.md":                  "'admin.Dial(addr).Status()' and 'ErrGone' ('gone'), admin.ExitUsage, admin.Backend, admin.Options{Retries: 1}, admin.Old, planner.Make.",
 	"docs/ops.md":                "gendac halt --file --wait, gendac ui, --print-spec, /v1/events, /v1/call/KEY, 'lease', gendac_term, gendac_fsync_seconds",
@@ -67,6 +66,23 @@ func writeSmallRelease(t *testing.T, replace ...string) string {
 	return dir
 }
 
+func TestOnlyStepsSinceTheLatestReleaseCount(t *testing.T) {
+	section := func(name, step string) string {
+		return "\n## " + name + "\n\n### Changed\nchange\n### Upgrade steps\n" + step + "\n### Fixed\nfix\n"
+	}
+	released := section("0.10", "old") + section("0.9", "older")
+	for newer, want := range map[string]string{
+		"":                           "",
+		section("Unreleased", "new"): "new",
+		section("0.1", "named"):      "named",
+		section("Unreleased", "new;") + section("0.11", "named"): "new;named",
+	} {
+		if got := upgradeSteps("# Changelog\n"+newer+released, "# Changelog\n"+released); got != want {
+			t.Errorf("%q: got %q, want %q", newer, got, want)
+		}
+	}
+}
+
 func TestTheGateFindsEachBreakOfWhatTheDocsShow(t *testing.T) {
 	long.Test(t)
 	changes := []struct{ from, to, want string }{
@@ -100,14 +116,14 @@ func TestTheGateFindsEachBreakOfWhatTheDocsShow(t *testing.T) {
 	for _, c := range changes {
 		replace, names = append(replace, c.from, c.to), append(names, "`"+c.want+"`")
 	}
-	err = keeps(writeSmallRelease(t, replace...), promised)
+	err = keeps(writeSmallRelease(t, replace...), promised, "`admin` has changed.")
 	for _, name := range names {
 		if err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("no break names %s: %v", name, err)
 		}
 	}
 	steps := strings.Replace(strings.Join(names, ", "), "planner.Make", "planner", 1) // a package that is gone needs one step
-	if err := keeps(writeSmallRelease(t, append(replace, "None.", steps)...), promised); err != nil {
+	if err := keeps(writeSmallRelease(t, replace...), promised, steps); err != nil {
 		t.Errorf("with an upgrade step for each: %v", err)
 	}
 
@@ -116,7 +132,7 @@ func TestTheGateFindsEachBreakOfWhatTheDocsShow(t *testing.T) {
 		`N uint64`, "N string", `mux.Handle("/v0/old", nil)`, "", `"unshown": ""`, "", "      --secretly   unshown\n", "      --now   at once\n",
 		"[]refusal{", `[]refusal{{"new", 409, 4}, `, "type Spec struct{", `func New() {}; type Spec struct{ Margin int;`,
 		`import "net/http"`, `import ("net/http"; "m/internal/moved")`, "type Backend interface{ Name() string }\n", "type Backend = moved.Backend\n")
-	if err := keeps(allowed, promised); err != nil {
+	if err := keeps(allowed, promised, ""); err != nil {
 		t.Errorf("with changes of what is not shown, with growth, and with a type behind an alias: %v", err)
 	}
 }
