@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gendac/gendac/cluster/admin"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/internal/nodecmd"
 )
 
@@ -97,11 +98,17 @@ func (p Program) print(cmd *cobra.Command) error {
 	}
 	text := p.derived(cmp.Or(cmd.Flag("cluster").Value.String(), p.Cluster))
 	s, err := parse(text, p.Edit)
-	if err == nil && p.Edit != nil {
-		text, err = s.YAML()
-	}
 	if err != nil {
 		return err
+	}
+	if lenient := fitness.WithLenientTimings(s); p.leavesTiming() && len(lenient) > 0 { // a file without a timing would have the short one
+		s = lenient[0]
+		text = fmt.Appendln(text, fitness.TimingLine(s.Timing))
+	}
+	if p.Edit != nil {
+		if text, err = s.YAML(); err != nil {
+			return err
+		}
 	}
 	_, err = cmd.OutOrStdout().Write(text)
 	return err

@@ -41,7 +41,7 @@ groups:
 		"--print-spec":                   production,
 		"--print-spec --discovery local": strings.Replace(production, "types: [bill, worker]", "on: [[bill, worker], server]", 1),
 	} {
-		if status, text, stderr := p.try(t, strings.Fields(args)...); status != 0 || text != want {
+		if status, text, stderr := p.try(t, strings.Fields(args)...); status != 0 || text != want+lenientLine {
 			t.Errorf("%s: %d, %s\n%s", args, status, stderr, text)
 		}
 	}
@@ -98,7 +98,7 @@ groups:
   - {name: c, run: [c], rebalance_after: never}
   - {name: d, types: [worker], each_member: [d]}
 `
-	if _, text, stderr := p.try(t, "--print-spec"); !strings.HasSuffix(text, want) {
+	if _, text, stderr := p.try(t, "--print-spec"); !strings.HasSuffix(text, want+lenientLine) {
 		t.Errorf("%s%s", stderr, text)
 	}
 	if status, _, stderr := p.try(t, "--print-spec", "--discovery", "local"); status != 0 {
@@ -117,8 +117,11 @@ func TestEditChangesTheDerivedSpecification(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	founded := *edited
+	founded.Timing = spec.LenientTiming()
+	founded.Timing.Settle = spec.Duration(time.Minute)
 	_, text, _ := p.try(t, "--print-spec")
-	if printed, err := spec.Parse([]byte(text)); err != nil || printed.Digest() != edited.Digest() || !strings.Contains(text, "failover: manual") {
+	if printed, err := spec.Parse([]byte(text)); err != nil || printed.Digest() != founded.Digest() || !strings.Contains(text, "failover: manual") {
 		t.Errorf("%v\n%s", err, text)
 	}
 	unedited, _ := plain.Spec()

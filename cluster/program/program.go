@@ -120,7 +120,8 @@ func (p Program) Registry() app.Registry {
 	return apps
 }
 
-// Spec returns the specification that is derived from the program, as --print-spec prints it.
+// Spec returns the specification that is derived from the program. Unless Edit sets a timing, it has the short one, which a new
+// cluster and --print-spec replace by spec.LenientTiming.
 func (p Program) Spec() (*spec.Spec, error) { return parse(p.derived(p.Cluster), p.Edit) }
 
 // Config calls Setup, and returns what the program contributes to a member: its specification, applications and leader behaviours. It is

@@ -49,7 +49,7 @@ groups:
 `
 	p := Program{Cluster: "tally", Entities: []*entity.Kind{counters("null"), counters("2024")}, Apps: app.Registry{"mailer": nil}}
 	status, text, stderr := p.try(t, "--print-spec", "--cluster", "staging")
-	if _, err := spec.Parse([]byte(text)); status != 0 || text != want || err != nil {
+	if _, err := spec.Parse([]byte(text)); status != 0 || text != want+lenientLine || err != nil {
 		t.Errorf("%d, %v, %s\n%s", status, err, stderr, text)
 	}
 }

@@ -17,7 +17,7 @@ func (p Program) mayReplace(current *spec.Spec) error {
 		switch l, isKept := own[g.Name]; {
 		case !isKept && !p.editAdds(g.Name):
 			return fmt.Errorf("the program lacks the group %s: to remove it, start all members with --apply-file, "+
-				"or apply what --print-spec prints, with --stop-removed and the cluster's timing; "+
+				"or apply what --print-spec prints, with --stop-removed; "+
 				"to keep it, start the members with -f and the cluster's specification", g.Name)
 		case !isKept || l.apps != nil:
 		case g.Copies > 1:

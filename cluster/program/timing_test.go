@@ -8,6 +8,33 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
+const lenientLine = "timing: {election: 5s, lease: 10s, start_after: 12.3s, clock_margin: 2s}\n"
+
+func TestThePrintedSpecificationHasTheTimingOfANewCluster(t *testing.T) {
+	own := spec.DefaultTiming()
+	own.StartAfter *= 2
+	for name, c := range map[string]struct {
+		edit func(*spec.Spec)
+		want spec.Timing
+	}{
+		"no Edit":                   {nil, spec.LenientTiming()},
+		"an Edit of something else": {func(s *spec.Spec) { s.MaxLost = 2 }, spec.LenientTiming()},
+		"the short timing":          {func(s *spec.Spec) { s.Timing = spec.DefaultTiming() }, spec.DefaultTiming()},
+		"a timing of its own":       {func(s *spec.Spec) { s.Timing = own }, own},
+		"an Edit that does not fit": {func(s *spec.Spec) { s.Electorate.ForgetAfter = spec.Duration(10 * time.Second) }, spec.DefaultTiming()},
+	} {
+		p := withGroups(Pair("billing", idle))
+		p.Edit = c.edit
+		_, text, stderr := p.try(t, "--print-spec")
+		printed, err := spec.Parse([]byte(text))
+		if err != nil || printed.Timing != c.want {
+			t.Errorf("%s: %v, %s\n%s", name, err, stderr, text)
+		} else if err := p.mayReplaceFounded(printed); err != nil {
+			t.Errorf("%s: the next release could not replace it: %v", name, err)
+		}
+	}
+}
+
 func TestOneLineChoosesTheShortTiming(t *testing.T) {
 	p := withGroups(Pair("billing", idle))
 	founded, err := p.Config(t.Context())
