@@ -12,7 +12,7 @@ import (
 )
 
 // release is the name that docs/reference/compatibility.md gives this source.
-const release = "0.8"
+const release = "0.9"
 
 type versionJSON struct {
 	Go       string `json:"go"`
