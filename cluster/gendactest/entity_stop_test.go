@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -75,6 +76,13 @@ func (q *quarry) send(ctx context.Context, to *entity.Group, key string, c chore
 	return err
 }
 
+// failures returns the errors that senders have got so far.
+func (q *quarry) failures() []error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.errs
+}
+
 type labourer struct {
 	genserver.Defaults
 	quarry *quarry
@@ -132,7 +140,10 @@ func (l *labourer) Terminate(_ *genserver.Context, reason error) {
 // missing returns how many accepted chores and calls of Terminate have left no trace in the stored states.
 func (q *quarry) missing(t *testing.T, labourers *entity.Group) (n int) {
 	t.Helper()
-	for key, accepted := range q.accepted {
+	q.mu.Lock()
+	all := maps.Clone(q.accepted)
+	q.mu.Unlock()
+	for key, accepted := range all {
 		notes, err := entity.Ask(context.Background(), labourers, key, chore{})
 		if err != nil {
 			t.Error(err)
@@ -141,8 +152,11 @@ func (q *quarry) missing(t *testing.T, labourers *entity.Group) (n int) {
 			t.Errorf("%s has done a chore twice: %v", key, notes.Done)
 		}
 		undone := slices.DeleteFunc(slices.Clone(accepted), func(number int) bool { return slices.Contains(notes.Done, number) })
-		if lost := len(undone) + q.ends[key] - notes.Ends; lost > 0 {
-			t.Logf("%s lacks the chores %v, and %d ends", key, undone, q.ends[key]-notes.Ends)
+		q.mu.Lock()
+		unstoredEnds := q.ends[key] - notes.Ends
+		q.mu.Unlock()
+		if lost := len(undone) + unstoredEnds; lost > 0 {
+			t.Logf("%s lacks the chores %v, and %d ends", key, undone, unstoredEnds)
 			n += lost
 		}
 	}
@@ -264,10 +278,10 @@ func TestAPlannedStopOfEntitiesLosesNothingInSilence(t *testing.T) {
 				time.Sleep(min(18*time.Second, 42*time.Second-(client.run.now()-client.run.opened)))
 				missing, counted := q.missing(t, labourers), countedIn(err)
 				if missing > counted || (err != nil) != isTooLong || (missing > 0) != isTooLong {
-					t.Errorf("%d of %d are missing, and the stop has said: %v", missing, q.last, err)
+					t.Errorf("%d are missing, and the stop has said: %v", missing, err)
 				}
-				if len(q.errs) > 0 && !isTooLong {
-					t.Errorf("%d requests have failed, the first with: %v", len(q.errs), q.errs[0])
+				if errs := q.failures(); len(errs) > 0 && !isTooLong {
+					t.Errorf("%d requests have failed, the first with: %v", len(errs), errs[0])
 				}
 			})
 		})
@@ -300,8 +314,8 @@ func TestOutsideMailDoesNotProlongTheStopOfEntities(t *testing.T) {
 		if err := plannedStops[1].do(context.Background(), client, from); err != nil || time.Since(began) > 200*time.Millisecond {
 			t.Errorf("the move of an idle unit has taken %v: %v", time.Since(began), err)
 		}
-		if missing := q.missing(t, labourers); missing > 0 || len(q.errs) > 0 {
-			t.Errorf("%d of %d are missing; errors: %v", missing, q.last, q.errs)
+		if missing := q.missing(t, labourers); missing > 0 || len(q.failures()) > 0 {
+			t.Errorf("%d are missing; errors: %v", missing, q.failures())
 		}
 	})
 }
@@ -327,8 +341,8 @@ func TestACastWaitsForAnotherUnitOfItsMemberToMove(t *testing.T) {
 			_ = q.send(context.Background(), labourers, key, chore{}, false)
 			_ = q.send(context.Background(), labourers, keyInFirstUnit(key), chore{Takes: 500 * time.Millisecond, Via: []string{key}}, true)
 		}
-		if err := plannedStops[0].do(context.Background(), client, from); err != nil || len(q.errs) > 0 || q.missing(t, labourers) > 0 {
-			t.Errorf("the drain has said: %v; requests have failed with: %v", err, q.errs)
+		if err := plannedStops[0].do(context.Background(), client, from); err != nil || len(q.failures()) > 0 || q.missing(t, labourers) > 0 {
+			t.Errorf("the drain has said: %v; requests have failed with: %v", err, q.failures())
 		}
 	})
 }
