@@ -89,8 +89,8 @@ func TestTheOrderlyStopOfAMemberFailsNoCallToItsEntities(t *testing.T) {
 		from.leave()
 		load.Wait()
 		time.Sleep(time.Second)
-		if missing := q.missing(t, labourers); missing > 0 || len(q.errs) > 0 {
-			t.Errorf("%d of %d are missing, and %d have failed: %v", missing, q.last, len(q.errs), q.errs[:min(1, len(q.errs))])
+		if missing, errs := q.missing(t, labourers), q.failures(); missing > 0 || len(errs) > 0 {
+			t.Errorf("%d are missing, and %d have failed: %v", missing, len(errs), errs[:min(1, len(errs))])
 		}
 	})
 }
