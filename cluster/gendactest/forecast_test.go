@@ -252,13 +252,13 @@ func (f *forecastJudge) compareOutages(seen admin.Outlook, lostAt time.Duration,
 	if len(seen.Moved) == 0 {
 		return nil
 	}
-	timing, after := f.spec.Timing, f.actives()
+	timing := f.spec.Timing
 	early, late := 3*timing.Heartbeat.Std()+failoverMargin, failoverMargin // the last renewal of a lease is some heartbeats old
 	if hasLed {
 		late += 2 * timing.Election.Std()
 	}
 	for _, m := range seen.Moved {
-		s := after[m.Unit]
+		s := f.firstActive(m.Unit, lostAt)
 		if s == nil || m.Kind != app.Failover {
 			continue
 		}
@@ -272,6 +272,18 @@ func (f *forecastJudge) compareOutages(seen admin.Outlook, lostAt time.Duration,
 		}
 		if history := f.leader().core.Control().History(); !slices.ContainsFunc(history, isTold) {
 			return fmt.Errorf("%v was down for %v, and the history has %+v", m.Unit, outage, history)
+		}
+	}
+	return nil
+}
+
+// firstActive returns the first activation of a unit from a moment on, or nil. A move for balance may follow it.
+func (f *forecastJudge) firstActive(unit model.Unit, from time.Duration) *stay {
+	f.judge.mu.Lock()
+	defer f.judge.mu.Unlock()
+	for _, s := range f.judge.activations[unit] {
+		if s.began >= from {
+			return s
 		}
 	}
 	return nil
