@@ -47,10 +47,14 @@ type voucher struct {
 	instance model.Instance
 }
 
-// stopAt describes a stop of s at a moment.
+// stopAt describes a stop of s at a moment. A planned stop was ordered before its drain.
 func (j *judge) stopAt(s *stay, at time.Duration) stop {
-	from := max(s.began, j.run.earliestOrder(s.member, at))
-	return stop{judge: j, of: s, at: at, from: min(from, at-orderTime)}
+	ordered := at
+	if at == s.left {
+		ordered -= s.drained
+	}
+	from := max(s.began, j.run.earliestOrder(s.member, ordered))
+	return stop{judge: j, of: s, at: at, from: min(from, ordered-orderTime)}
 }
 
 // earliestOrder returns how early the leader may have decided what reaches a member at a moment. Orders may be late after a fault of

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/actors/appctrl"
+	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -50,6 +51,7 @@ type stay struct {
 	ended    time.Duration // when
 
 	began, left  time.Duration // when it entered its role, and was told to leave it
+	drained      time.Duration // for how long before left its planned stop had finished accepted work
 	ready        time.Duration // when its Start returned
 	lost         time.Duration // when its process ended while it ran; zero: it did not
 	origin       *stay         // the stay that got the definition by which this one runs
@@ -177,7 +179,7 @@ func (j *judge) enters(w *watchedApp, ctx *app.Context, s app.Start) *stay {
 // awaitEnd finds a role that does not end in time after it was left.
 func (j *judge) awaitEnd(s *stay) {
 	j.mu.Lock()
-	s.left = j.run.now()
+	s.left, s.drained = j.run.now(), doors.Drained(s.ctx)
 	s.lapsed = s.ctx.HeldUntil().IsZero()
 	if s.start.Role == app.Active && s.runs && !s.member.dead.Load() {
 		j.stopped = append(j.stopped, s)

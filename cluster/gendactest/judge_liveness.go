@@ -114,7 +114,7 @@ func (j *judge) succeeds(s *stay) {
 	}
 	stop := j.stopAt(was, min(was.until(), now))
 	stop.next = s
-	isCommanded := r.causes.has(stop.concerning(sentAway|moved, r.earliestOrder(was.member, stop.at), now))
+	isCommanded := r.causes.has(stop.concerning(sentAway|moved, r.earliestOrder(was.member, stop.at-was.drained), now))
 	isUpdated := r.causes.has(stop.concerning(redefined|replaced, r.earliestOrder(was.member, was.origin.began), now))
 	if isCommanded || isUpdated || stop.returns() || stop.rebalances() {
 		return

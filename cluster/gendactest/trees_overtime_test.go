@@ -28,3 +28,38 @@ func TestAGoroutineThatWaitsForASlowStoppingIsNotBlamed(t *testing.T) {
 	})
 	Run(t, parse(t, treeSite), app.Registry{"db": app.Props("db", props), "web": services()["web"]}, Replay("seed 1\n1s drain a1 for 10s"), Within(15*time.Second))
 }
+
+// TestAPlannedStopNeedsItsCauseWhenItBegins gives each instance a backlog that outlasts the wish which stops it.
+func TestAPlannedStopNeedsItsCauseWhenItBegins(t *testing.T) {
+	busy := actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			for i := range 120 {
+				ctx.Send(ctx.Self(), i)
+			}
+		case int:
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
+	s := parse(t, shopOf(tillGroup))
+	apps := app.Registry{"till": app.Props("till", busy), "report": newTill}
+	for _, c := range []struct{ lines, planted, want string }{
+		{lines: "0s halt till for 500ms"},
+		{lines: "0s block m2 for 500ms"},
+		{lines: "0s unpermit till m2 for 500ms"},
+		{lines: "0s block m3 for 500ms", planted: "2s restart till", want: "needless stop"},
+	} {
+		settings := defaults([]Option{Replay("seed 1\n" + c.lines), Operations(), Within(20 * time.Second), plant(t, c.planted)})
+		scripts, err := settings.scripts(s, apps)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, found := play(t, settings, s, apps, scripts[0]), ""
+		if len(out.problems) > 0 {
+			found = out.problems[0].kind
+		}
+		if found != c.want {
+			t.Errorf("%q: found %q, want %q\n%s", c.lines, found, c.want, out.timeline())
+		}
+	}
+}

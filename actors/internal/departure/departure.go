@@ -50,6 +50,7 @@ type Tree interface {
 // A Departure belongs to one app.Context. It is safe for concurrent use.
 type Departure struct {
 	phase      atomic.Uint32             // a Phase; written with mu held
+	drainBegan atomic.Pointer[time.Time] // nil unless the stop is planned
 	drainEnded atomic.Pointer[time.Time] // nil unless Close has ended a drain
 
 	// IsOrderly is set if the role is left on purpose, by an instance that is healthy.
@@ -113,6 +114,9 @@ func (d *Departure) advance(next Phase) {
 	d.mu.Lock()
 	d.inbox.door.Lock()
 	was := d.Phase()
+	if was < Draining && next == Draining {
+		d.drainBegan.Store(new(time.Now()))
+	}
 	if was == Draining && next == Closed {
 		d.drainEnded.Store(new(time.Now()))
 	}
@@ -142,6 +146,14 @@ func (d *Departure) DrainEnded() time.Time {
 		return *at
 	}
 	return time.Time{}
+}
+
+// Drained returns how long the drain of a planned stop has lasted; zero if there has been none.
+func (d *Departure) Drained() time.Duration {
+	if began := d.drainBegan.Load(); began != nil {
+		return d.DrainEnded().Sub(*began)
+	}
+	return 0
 }
 
 // SetTree says that actors do the work of the role.

@@ -1,6 +1,7 @@
 package doors
 
 import (
+	"context"
 	"maps"
 	"sync"
 	"time"
@@ -129,3 +130,6 @@ func (d *closedDoor) SendSystemMessage(me *actor.PID, msg any) {
 
 // Stop implements actor.Process.
 func (*closedDoor) Stop(*actor.PID) {}
+
+// Drained returns for how long a planned stop has kept a role behind its closed door. The role is an *app.Context.
+func Drained(role context.Context) time.Duration { return departure.Of(role).Drained() }
