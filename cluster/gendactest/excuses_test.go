@@ -262,3 +262,26 @@ func TestAStopUsesTheCommandThatEndsFirst(t *testing.T) {
 		s.spent[got] = s.at
 	}
 }
+
+// slowToTakeOver ignores the end of its role during a start with a handover.
+type slowToTakeOver struct{ app.Defaults }
+
+func (slowToTakeOver) Start(_ *app.Context, s app.Start) error {
+	if len(s.Handover) > 0 {
+		time.Sleep(time.Second)
+	}
+	return nil
+}
+
+func (slowToTakeOver) Stop(ctx *app.Context) ([]byte, error) {
+	return []byte(ctx.Member()), nil
+}
+
+func TestAnInterruptedStartLeavesTheHandoverThatItWasGiven(t *testing.T) {
+	apps := app.Registry{"till": func() app.App { return slowToTakeOver{} }, "report": newTill}
+	for _, interruption := range []string{"halt till", "block m3", "leave m3"} {
+		t.Run(interruption, func(t *testing.T) {
+			Run(t, parse(t, shopOf(tillGroup)), apps, Replay("seed 1\n0s block m2 for 4s\n500ms "+interruption+" for 2s"), Operations(), Within(5*time.Second))
+		})
+	}
+}

@@ -57,6 +57,8 @@ type stay struct {
 	origin       *stay         // the stay that got the definition by which this one runs
 	resumes      bool          // the unit's former active was lost with an earlier process of this member
 	diedAgain    bool          // the member has returned from a loss of the unit, and died before the leader knew that the unit runs
+	undone       bool          // it was taking over, and died before the leader knew that it runs
+	interrupted  bool          // it was told to leave before its Start returned
 	lapsed       bool          // the lease had run out when the instance was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail
@@ -217,6 +219,7 @@ func (j *judge) own(s *stay) {
 func (j *judge) entered(s *stay) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	s.interrupted = s.ctx.Err() != nil
 	s.runs = true
 	s.ready = j.run.now()
 }
@@ -256,9 +259,11 @@ func (j *judge) leaves(s *stay, handover []byte) {
 }
 
 // hasRun reports whether a start has succeeded. One that has outlasted its lease has not, so the next start gets the same handover.
+// Neither has one with a handover that was told to leave before it returned.
 func (s *stay) hasRun() bool {
 	isLate := s.lapsed && s.ready >= s.left
-	return s.runs && !s.aborted && !isLate
+	passesOn := s.interrupted && len(s.start.Handover) > 0
+	return s.runs && !s.aborted && !isLate && !passesOn
 }
 
 // acting has the stay of each *app.Context of the runs under way.

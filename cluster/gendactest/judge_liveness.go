@@ -123,7 +123,8 @@ func (j *judge) succeeds(s *stay) {
 		j.blame("manual", "%v follows %v without a command", s, was)
 	}
 	isEarly := s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter()
-	if isEarly && isOwedDelay(was, s.unit.FailoverDelay) && !r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
+	goesBack := was.undone && was.start.From == s.member.Name() // the target of a switchover is lost
+	if isEarly && !goesBack && isOwedDelay(was, s.unit.FailoverDelay) && !r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
 		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
 	}
 }

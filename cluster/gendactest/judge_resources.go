@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -70,7 +71,8 @@ func (j *judge) dies(m *Member) {
 	for _, s := range j.stays {
 		if s.member == m && !s.over {
 			if s.leaseAtDeath = s.ctx.HeldUntil(); s.runs && s.ctx.Active() {
-				s.lost, s.diedAgain = j.run.now(), s.resumes && !isKnownToRun(s, j.run.leader())
+				isUnknown := !isKnownToRun(s, j.run.leader())
+				s.lost, s.diedAgain, s.undone = j.run.now(), s.resumes && isUnknown, s.start.Kind == app.Takeover && isUnknown
 			}
 		}
 	}
