@@ -57,7 +57,7 @@ func (r *route) send(ctx context.Context, verb wire.Relay_Verb, has uint64, requ
 func (r *route) sendUnder(ctx context.Context, session uint64, verb wire.Relay_Verb, has uint64, requests ...[]byte) (*wire.Relayed, error) {
 	deadline, _ := ctx.Deadline()
 	self := r.host.cfg.Self()
-	for {
+	for isRepeated := false; ; isRepeated = true {
 		leader, err := r.awaitLeader(ctx)
 		if err != nil {
 			return nil, err
@@ -75,6 +75,9 @@ func (r *route) sendUnder(ctx context.Context, session uint64, verb wire.Relay_V
 		}
 		if len(requests) > 0 && verb != wire.Relay_CONSULT && mayHaveArrived(err) {
 			return nil, withCause(ErrUncertain, endedBy(ctx, deadline))
+		}
+		if isRepeated { // a search finds a leader that refuses again and again, such as one that is leaving
+			sleep(ctx, findPause)
 		}
 	}
 }
