@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/gendac/gendac/cluster/internal/assembly"
+	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/program"
 	"github.com/gendac/gendac/cluster/spec"
 )
@@ -26,9 +27,9 @@ func RunProgram(t *testing.T, p program.Program, options ...Option) {
 		t.Fatal(err)
 	}
 	if defaults(options).hasRealTiming && isLenient(p) {
-		lenient := spec.LenientTiming()
-		lenient.Heartbeat, lenient.Settle = s.Timing.Heartbeat, s.Timing.Settle
-		s.Timing = lenient
+		if lenient := fitness.WithLenientTimings(s); len(lenient) > 0 {
+			s = lenient[0]
+		}
 	}
 	setUp := func(r *run) error {
 		member, err := p.Config(context.Background())
