@@ -51,14 +51,14 @@ type stay struct {
 	ended    time.Duration // when
 
 	began, left  time.Duration // when it entered its role, and was told to leave it
-	drained      time.Duration // for how long before left its planned stop had finished accepted work
+	drained      time.Duration // how long the instance's planned stop had worked off accepted messages when it was told to leave
 	ready        time.Duration // when its Start returned
 	lost         time.Duration // when its process ended while it ran; zero: it did not
 	origin       *stay         // the stay that got the definition by which this one runs
 	resumes      bool          // the unit's former active was lost with an earlier process of this member
 	diedAgain    bool          // the member has returned from a loss of the unit, and died before the leader knew that the unit runs
-	undone       bool          // it was taking over, and died before the leader knew that it runs
-	interrupted  bool          // it was told to leave before its Start returned
+	undone       bool          // the instance was taking over, and its member died before the leader knew that it runs
+	interrupted  bool          // the instance was told to leave before its Start returned
 	lapsed       bool          // the lease had run out when the instance was told to leave
 	leaseAtDeath time.Time
 	busyUntil    time.Duration // until when its stops fail
@@ -261,9 +261,12 @@ func (j *judge) leaves(s *stay, handover []byte) {
 // hasRun reports whether a start has succeeded. One that has outlasted its lease has not, so the next start gets the same handover.
 // Neither has one with a handover that was told to leave before it returned.
 func (s *stay) hasRun() bool {
+	if !s.runs || s.aborted {
+		return false
+	}
 	isLate := s.lapsed && s.ready >= s.left
 	passesOn := s.interrupted && len(s.start.Handover) > 0
-	return s.runs && !s.aborted && !isLate && !passesOn
+	return !isLate && !passesOn
 }
 
 // acting has the stay of each *app.Context of the runs under way.

@@ -124,7 +124,8 @@ func (j *judge) succeeds(s *stay) {
 	}
 	isEarly := s.start.Kind == app.Failover && now-was.lost < s.unit.FailoverDelay.Std()-r.startAfter()
 	goesBack := was.undone && was.start.From == s.member.Name() // the target of a switchover is lost
-	if isEarly && !goesBack && isOwedDelay(was, s.unit.FailoverDelay) && !r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
+	hasToWait := !goesBack && isOwedDelay(was, s.unit.FailoverDelay)
+	if isEarly && hasToWait && !r.causes.has(stop.concerning(failed|impaired, stop.from, now)) {
 		j.blame("delay", "%v follows %v after %v, and failover_delay is %v", s, was, (now - was.lost).Round(time.Millisecond), s.unit.FailoverDelay)
 	}
 }
