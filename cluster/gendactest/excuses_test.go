@@ -285,3 +285,10 @@ func TestAnInterruptedStartLeavesTheHandoverThatItWasGiven(t *testing.T) {
 		})
 	}
 }
+
+// The start on m3 returns while the leader is paused, and so long after the new order that this is no cause of the next start.
+func TestAUnitGoesBackWithoutDelayFromTheLostTargetOfASwitchover(t *testing.T) {
+	apps := app.Registry{"till": func() app.App { return slowToTakeOver{} }, "report": newTill}
+	script := "seed 1\n0s kill m3 for 20s\n1s reorder till\n21s pause m1 for 700ms\n21600ms kill m3 for 40s"
+	Run(t, parse(t, shopOf(tieredGroup+", failover_delay: never")), apps, Replay(script), Operations(), Within(5*time.Second))
+}
