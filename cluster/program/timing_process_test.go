@@ -34,3 +34,29 @@ func TestOnlyANewClusterGetsTheLenientTiming(t *testing.T) {
 		})
 	}
 }
+
+func TestARolloutShortensNoTimingOfAnOperator(t *testing.T) {
+	t.Parallel()
+	derived := string(Program{Entities: []*entity.Kind{counters("sums")}}.derived("tally"))
+	for name, c := range map[string]struct{ timing, want string }{
+		"a shorter one":     {"election: 400ms, lease: 900ms", "lease: 1s"},
+		"a longer lease":    {"lease: 2s, start_after: 3s", "lease: 10s"},
+		"a longer election": {"election: 600ms, start_after: 2s", "lease: 10s"},
+		"beyond lenient":    {"election: 5s, lease: 15s, start_after: 19s", "lease: 20s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			home := t.TempDir()
+			p := start(t, home, "sums", "-f", rig.Write(t, home, "own.yaml", derived+"timing: {"+c.timing+"}\n", 0o600))
+			p.adds("sums", "a", "1", 1, 1)
+			p.stop()
+			p = start(t, home, "sums more", "--apply-file")
+			p.adds("more", "a", "1", 2, 2)
+			p.says(c.want, "spec", "show")
+			p.stop()
+			p = start(t, home, "sums more most")
+			p.adds("most", "a", "1", 3, 3)
+			p.says(c.want, "spec", "show")
+		})
+	}
+}

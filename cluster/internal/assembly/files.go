@@ -121,7 +121,7 @@ func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) er
 		}
 	}
 	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
-	own, versions := ownIn(&n.cfg, current), store.Versions(n.dict)
+	own, versions := ownToApply(&n.cfg, current), store.Versions(n.dict)
 	isUndo := len(versions) > 1 && versions[1].Digest == own.Digest // an undo stops the groups that the last file has added
 	options.StopRemoved = isUndo || removesOnlyDeadGroups(current, own, new(n.records.View(model.Unit{})))
 	if _, err := n.Control().Apply(ctx, own.Spec, options); err != nil {

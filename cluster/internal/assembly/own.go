@@ -28,3 +28,16 @@ func ownFile(cfg *Config, current *store.Specification) string {
 	}
 	return ownIn(cfg, current).Digest
 }
+
+// ownToApply returns the member's file as it replaces a version. That is ownIn, except that a timing which an operator has chosen gives way to
+// the next longer one of the member's, because the load may need it. Only an apply chooses so: another digest would make an old file look new.
+func ownToApply(cfg *Config, current *store.Specification) *store.Specification {
+	own, needed := cfg.Own, current.Spec.Timing
+	for _, longer := range cfg.Lenient {
+		if own.Spec.Timing.Lease >= needed.Lease && own.Spec.Timing.Election >= needed.Election {
+			break
+		}
+		own = longer
+	}
+	return own
+}
