@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/model"
 )
 
@@ -60,6 +61,22 @@ func (t *turn) silenceEnds() (next time.Time) {
 func (t *turn) passesOverUnheard(next model.Member) bool {
 	o := &t.order
 	return t.unheard(o.Target) || next != o.Target && !slices.Contains(o.Standby, next) && slices.ContainsFunc(o.Standby, t.unheard)
+}
+
+// awaitRivals keeps a new leader from giving a place to whoever has answered first, which is itself. It waits only for the first heartbeat of
+// its term, since a rival may have been away for long. A unit's target and its standbys are not chosen by rank.
+func (t *turn) awaitRivals(place selection.Place, choice model.Member) wait {
+	if len(t.expected) == 0 || choice == t.order.Target || slices.Contains(t.order.Standby, choice) {
+		return wait{}
+	}
+	sooner := t.spec.Timing.Election.Std() - t.spec.Timing.Heartbeat.Std()
+	for s := range t.choice.Rivals(place, choice.Name) {
+		rival, isExpected := t.expected[s.Name]
+		if until := t.members[rival].Expected.Add(-sooner); isExpected && t.silentBefore(rival, until) {
+			return wait{kind: forActive, what: s.Name + " has yet to answer the new leader", until: t.wall(until)}
+		}
+	}
+	return wait{}
 }
 
 // unheardCandidate returns a candidate whose first answer a new leader still expects; empty if there is none.

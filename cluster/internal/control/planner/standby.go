@@ -108,6 +108,9 @@ func (t *turn) chooseStandby() wait {
 		if o.Epoch == t.epochsAbove+1 && t.now.Before(until) && t.choice.EqualStandbyMayCome(member) {
 			return wait{check: until}
 		}
+		if w := t.awaitRivals(selection.Standby, member); w.blocks() {
+			return wait{check: w.until}
+		}
 		t.fillPlace(member, "the next candidate by rank")
 	}
 	return wait{}

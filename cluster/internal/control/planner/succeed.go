@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gendac/gendac/cluster/internal/control/pacing"
+	"github.com/gendac/gendac/cluster/internal/control/planner/internal/selection"
 	"github.com/gendac/gendac/cluster/internal/control/record"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
@@ -77,6 +78,9 @@ func (t *turn) chooseActive(last *record.Activation, why string) wait {
 		return t.activate(next, last, why+", and "+next.Name+" came back within failover_delay")
 	}
 	if w := t.awaitBetter(next); w.blocks() {
+		return w
+	}
+	if w := t.awaitRivals(selection.Active, next); w.blocks() {
 		return w
 	}
 	return t.activate(next, last, why+t.command(next))

@@ -39,6 +39,16 @@ func (u *Unit) Preferred(to string) iter.Seq[*Seat] {
 	return u.seats(tiers[:min(u.Tier(to)-1, len(tiers))])
 }
 
+// Rivals yields the candidates for a place that may rank before a member: those of its tier and of the better ones. A placement function may
+// prefer any candidate.
+func (u *Unit) Rivals(place Place, of string) iter.Seq[*Seat] {
+	tiers := u.Pool.tiers(place)
+	if s := u.Roster.Seat(of); s != nil && tiers.Of[s.Index] > 0 && u.Pool.Placement == "" {
+		return u.seats(tiers.Seats[:tiers.Of[s.Index]])
+	}
+	return u.seats(tiers.Seats)
+}
+
 func (u *Unit) seats(tiers [][]int) iter.Seq[*Seat] {
 	return func(yield func(*Seat) bool) {
 		for _, tier := range tiers {
