@@ -35,8 +35,8 @@ func (h *history) queuedSince(s *stay) time.Duration {
 	return since
 }
 
-// awaitsItsTurn says whether the rollout of the group's latest definition is busy with another unit, undisturbed: that unit is
-// stopping, or runs while none can have been healthy for min_healthy.
+// awaitsItsTurn says whether the stop was ordered while the rollout of the group's latest definition was busy with another unit,
+// undisturbed: that unit was stopping, or ran while none can have been healthy for min_healthy.
 func (s stop) awaitsItsTurn() bool {
 	own := s.of.name.Unit
 	applies := s.run.causes.like(cause{redefined, "", own.Group, 0, s.at})
@@ -46,10 +46,11 @@ func (s stop) awaitsItsTurn() bool {
 	latest := applies[len(applies)-1]
 	return slices.ContainsFunc(s.renewed, func(other *stay) bool {
 		isPeer := other.name.Unit.Group == own.Group && other.name.Unit != own
-		if !isPeer || other.left < latest.from || other.left >= s.at || s.isDisturbed(other, other.left) {
+		cameFirst := other.left >= latest.from && other.left < s.ordered
+		if !isPeer || !cameFirst || s.isDisturbed(other, other.left) {
 			return false
 		}
-		if s.at < other.ended {
+		if s.ordered < other.ended {
 			return true
 		}
 		next := s.successor(other)
@@ -57,7 +58,7 @@ func (s stop) awaitsItsTurn() bool {
 			return false
 		}
 		provenAt := s.firstRun(next.unit.Definition, latest.from) + next.unit.MinHealthy.Std()
-		return next.began <= s.at && s.at < min(next.until(), provenAt)
+		return next.began <= s.ordered && s.ordered < min(next.until(), provenAt)
 	})
 }
 

@@ -34,11 +34,12 @@ const (
 // A stop is the end of an active role that is to be judged. Its methods are called with the mutex of the judge held.
 type stop struct {
 	*judge
-	of     *stay
-	at     time.Duration
-	from   time.Duration // a cause that has ended earlier explains nothing
-	lapsed bool          // the lease had run out
-	next   *stay         // the next active of the unit; nil: none is known
+	of      *stay
+	at      time.Duration
+	ordered time.Duration // when the door closed, which for a planned stop is before its drain
+	from    time.Duration // a cause that has ended earlier explains nothing
+	lapsed  bool          // the lease had run out
+	next    *stay         // the next active of the unit; nil: none is known
 }
 
 // A voucher is the right to one stop of an instance, which a command or an apply gives.
@@ -54,7 +55,7 @@ func (j *judge) stopAt(s *stay, at time.Duration) stop {
 		ordered -= s.drained
 	}
 	from := max(s.began, j.run.earliestOrder(s.member, ordered))
-	return stop{judge: j, of: s, at: at, from: min(from, ordered-orderTime)}
+	return stop{judge: j, of: s, at: at, ordered: ordered, from: min(from, ordered-orderTime)}
 }
 
 // earliestOrder returns how early the leader may have decided what reaches a member at a moment. Orders may be late after a fault of

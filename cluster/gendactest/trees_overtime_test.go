@@ -63,3 +63,20 @@ func TestAPlannedStopNeedsItsCauseWhenItBegins(t *testing.T) {
 		}
 	}
 }
+
+// The rollout begins with the busy copy. A switchover brings the other one to the new definition during that drain.
+func TestARolloutsTurnCountsWhenItsStopBegins(t *testing.T) {
+	busy := actor.PropsFromFunc(func(ctx actor.Context) {
+		switch ctx.Message().(type) {
+		case *actor.Started:
+			if app.From(ctx).Instance() == "till/1/till" {
+				ctx.Send(ctx.Self(), 2*time.Second)
+				ctx.Send(ctx.Self(), 2*time.Second)
+			}
+		case time.Duration:
+			time.Sleep(2 * time.Second)
+		}
+	})
+	apps := app.Registry{"till": app.Props("till", busy), "report": newTill}
+	Run(t, parse(t, shopOf(lanesGroup)), apps, Replay("seed 1\n0s reconfigure till\n300ms switchover till/2"), Operations(), Within(10*time.Second))
+}
