@@ -114,12 +114,13 @@ func (in *inspector) lookForWrites(through *Conn) {
 	in.seen.locked(func() { in.seen.ledger.Doubt(Write{}) })
 }
 
-// lookForReply looks for the latest reply, for as long as the store must remember that.
+// lookForReply looks for the latest reply, for as long as the store must remember that. No move waits for a unit without keys, so the
+// place that such a unit has open may have been emptied.
 func (in *inspector) lookForReply(through *Conn) {
 	var r rememberedAt
 	in.seen.locked(func() { r = in.seen.reply })
 	isKept := func() bool { return time.Since(r.at) < through.Remember }
-	if !isKept() {
+	if !isKept() || !through.Claims.HasKeys() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(through.Role, through.Within)
