@@ -74,9 +74,9 @@ func Foresee(s *store.Specification, view genleader.View, records store.Changes,
 		}
 	}
 	l.suppose(what, now)
-	var unnoticed time.Duration // the leader takes a member for lost when it has been silent for half a lease
+	var unnoticed time.Duration // the leader takes a member for lost at its first heartbeat after half a lease of silence
 	if len(what.Lost) > 0 && len(what.Killed)+len(what.Wishes) == 0 && what.Within > 0 {
-		unnoticed = l.spec.Spec.Timing.Lease.Std() / 2
+		unnoticed = l.spec.Spec.Timing.Lease.Std()/2 + l.spec.Spec.Timing.Heartbeat.Std()
 	}
 	seen := l.plan.Foresee(now.Add(unnoticed), what.Within)
 	for i, m := range seen.Moved {
