@@ -93,7 +93,7 @@ func (a *audit) loses(d *database, primary *copyOfData) {
 	r := d.run
 	for _, c := range d.machines {
 		steady := c.upstream == primary && c.inStep != 0 && r.now()-c.inStep > quiet && (!d.synchronous || slices.Contains(primary.waitsFor, c.member))
-		if steady && !r.causes.has(cause{troubled | failed | moved, "", "", r.now() - quiet, r.now() - 2*writeEvery}) {
+		if steady && !c.hasDied() && !r.causes.has(cause{troubled | failed | moved, "", "", r.now() - quiet, r.now() - 2*writeEvery}) {
 			a.orphan = orphan{c.member, primary.member, r.now()}
 		}
 	}

@@ -95,13 +95,20 @@ func (d *database) at(member string) *copyOfData {
 		c = &copyOfData{member: member, role: app.FoundStopped}
 		d.machines[member] = c
 	}
-	if c.ctx != nil && !c.unguarded {
-		if known, _ := acting.Load(c.ctx); known.(*stay).member.dead.Load() {
-			d.audit.loses(d, c)
-			c.halt()
-		}
+	if c.hasDied() {
+		d.audit.loses(d, c)
+		c.halt()
 	}
 	return c
+}
+
+// hasDied reports whether the server has ended with its member's process. The copy shows that only after the next call of at.
+func (c *copyOfData) hasDied() bool {
+	if c.ctx == nil || c.unguarded {
+		return false
+	}
+	known, _ := acting.Load(c.ctx)
+	return known.(*stay).member.dead.Load()
 }
 
 func (d *database) copies() (all []*copyOfData) {
