@@ -463,3 +463,23 @@ func TestAForecastSaysWhatStopsAndWhatIsRefused(t *testing.T) {
 		return nil
 	}))
 }
+
+// TestAForecastCountsTheHeartbeatThatNoticesALoss loses members at any moment between two heartbeats.
+func TestAForecastCountsTheHeartbeatThatNoticesALoss(t *testing.T) {
+	s := parse(t, `
+cluster: shop
+timing: {election: 1600ms, heartbeat: 400ms, lease: 4s, start_after: 5s}
+members: {m1: {}, m2: {}, m3: {}}
+applications: {till: {}}
+groups: [{name: till, on: [m3, m2], run: [till], failover_delay: 4s}]
+`)
+	for seed := range uint64(16) {
+		c := defaults([]Option{Within(time.Second), atRest(func(c *Cluster) error {
+			f := forecastJudge{run: c.run, dice: chance(seed, numberOf("forecasts"))}
+			return f.try("down")
+		})})
+		if out := play(t, c, s, app.Registry{"till": func() app.App { return prompt{} }}, script{seed: seed}); len(out.problems) > 0 {
+			t.Errorf("seed %d: %s", seed, out.problems[0].text)
+		}
+	}
+}

@@ -187,3 +187,19 @@ func TestAMoveWithoutARunningGroupRaisesAnAlarmAndGoesOn(t *testing.T) {
 		t.Error("the client has not finished")
 	}
 }
+
+// The leader has no unit, and its disk stalls. So the units of the removed group run on without keys while its store moves.
+func TestAMovePastUnitsWithoutKeysRaisesNoAlarm(t *testing.T) {
+	k := &teller{mishaps: mishaps{hasStore: true, store: &switchedStore{}}}
+	s, err := parseScript("seed 1\n1310ms block a1 for 440ms\n1480ms stall-disk leader: for 3.87s\n1763ms drop-group wallets")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.faults = append(s.faults, fault{at: 2 * time.Second, what: "store-move", last: time.Second})
+	c := defaults(append(k.options(), Operations(), Within(8*time.Second)))
+	c.ownFaults = map[string]func(*run, fault) error{"store-move": strikeMove}
+	config := entity.Config{Store: slowStore{k.store}, Movable: true}
+	if out := play(t, c, parse(t, walletSite), app.Registry{"wallet": banktest.AppWith(config, k.poison.swallow)}, s); len(out.problems) > 0 {
+		t.Errorf("%v\n%s", out.problems, out.timeline())
+	}
+}
