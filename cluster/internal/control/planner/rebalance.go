@@ -164,6 +164,14 @@ func (b *balance) covers(u *unit) bool {
 	return b.wish.Covers(u.name)
 }
 
+// mayMove reports whether the active of a unit may be chosen. Each step of a rollout shifts the load, so the units that it has passed
+// would be moved again and again by rebalance_after.
+func (b *balance) mayMove(t *turn) bool {
+	of := b.spans[t.name.Group]
+	rollsOut := b.outdated.in(of) >= 0 && b.underway.in(of) >= 0 && b.refuted.in(of) < 0
+	return t.movable(b.wish) && (b.wish != nil || !rollsOut)
+}
+
 // atOnce is how many units may get a new standby, or move automatically, at a time.
 func (b *balance) atOnce() int { return min(cmp.Or(b.budget, movesAtOnce), movesAtOnce) }
 
@@ -207,7 +215,7 @@ func (b *balance) respread() bool {
 func (b *balance) emptyDomain(u *unit) (model.Member, bool) {
 	t := b.inspect(u)
 	t.listen()
-	if !t.movable(b.wish) {
+	if !b.mayMove(t) {
 		return model.Member{}, false
 	}
 	defer b.setAside(u)()
@@ -381,7 +389,7 @@ func (b *balance) edge(from, to int) bool {
 		}
 		t := b.Planner.inspect(u)
 		t.listen()
-		if !t.movable(b.wish) {
+		if !b.mayMove(t) {
 			b.fixed[u] = true
 			continue
 		}
