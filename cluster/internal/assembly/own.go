@@ -29,8 +29,9 @@ func ownFile(cfg *Config, current *store.Specification) string {
 	return ownIn(cfg, current).Digest
 }
 
-// ownToApply returns the member's file as it replaces a version. That is ownIn, except that a timing which an operator has chosen gives way to
-// the next longer one of the member's, because the load may need it. Only an apply chooses so: another digest would make an old file look new.
+// ownToApply returns the member's file with the shortest of its timings that is no shorter than the cluster's, or else with the longest.
+// An operator may have lengthened the cluster's timing because the load needs that. Files are still compared by ownIn: if their digests
+// changed with an upgrade, an old file would look new and be applied again.
 func ownToApply(cfg *Config, current *store.Specification) *store.Specification {
 	own, needed := cfg.Own, current.Spec.Timing
 	for _, longer := range cfg.Lenient {

@@ -63,8 +63,9 @@ func (t *turn) passesOverUnheard(next model.Member) bool {
 	return t.unheard(o.Target) || next != o.Target && !slices.Contains(o.Standby, next) && slices.ContainsFunc(o.Standby, t.unheard)
 }
 
-// awaitRivals keeps a new leader from giving a place to whoever has answered first, which is itself. It waits only for the first heartbeat of
-// its term, since a rival may have been away for long. A unit's target and its standbys are not chosen by rank.
+// awaitRivals makes a new leader wait for the answers of the candidates that may rank before its choice. At first it has heard only itself,
+// and would take every place. The wait ends one heartbeat after the term has begun, because a silent candidate may be down.
+// A unit's target and its standbys are not chosen by rank, so they need not wait.
 func (t *turn) awaitRivals(place selection.Place, choice model.Member) wait {
 	if len(t.expected) == 0 || choice == t.order.Target || slices.Contains(t.order.Standby, choice) {
 		return wait{}
