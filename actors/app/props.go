@@ -35,8 +35,9 @@ import (
 // first finish what they have accepted, for up to the application's drain_timeout. Then the role ends, the functions of Context.Go have up
 // to 5 s to return, and the actor is poisoned.
 //
-// What else comes after the role or the lease has ended does not reach the actor. It becomes a dead letter, and Stop logs how many there were. A
-// call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
+// If the instance fails and restarts in place, the new actor also gets the stash, and what was sent to the actor's PID. Otherwise what comes
+// after the role or the lease has ended becomes a dead letter, and the log says how many there were.
+// A call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
 // ends. After that an actor gets only the messages of its life cycle and continuations of ReenterAfter, unless it is a process.Machine with
 // a Stop function. A callback can outlast the lease: before an act that only one may do, ask Context.Active.
 //
@@ -134,6 +135,7 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 	}
 	a.now.Store(guard)
 	ctx.stopAwaitsWork.Store(true)
+	guard.inherited.Load().release()
 	ctx.Go(func() error {
 		defer a.endWithoutStop(ctx)
 		return guard.watch(ctx)

@@ -48,6 +48,10 @@ func (g *mailGuard) abandon(how string) error {
 	g.journals().Close()
 	g.tree.halt()
 	g.tree.reach(abandoned)
+	if kept := g.kept.Load(); kept != nil {
+		kept.GiveUp()
+		g.role().departure.Succession.Forget(kept)
+	}
 	busy := g.tree.busy()
 	who, blocked := g.blockerOf(busy)
 	hang := hangs.Hang{Instance: g.role().Instance(), Since: time.Now(), Why: who + " " + how, Epoch: g.role().Epoch(), HasRun: g.role().stopAwaitsWork.Load()}
@@ -89,15 +93,15 @@ func (g *mailGuard) locate(hang hangs.Hang, blocked stall) hangs.Hang {
 func (g *mailGuard) journals() *journal.Fence { return &g.role().departure.Journals }
 
 // stillHangs reports whether the tree is abandoned, and something of it still runs.
-func (g *mailGuard) stillHangs() bool {
-	if !g.tree.has(abandoned) {
-		return false
-	}
+func (g *mailGuard) stillHangs() bool { return g.tree.has(abandoned) && !g.hasEnded() }
+
+// hasEnded reports whether nothing of the tree runs any more.
+func (g *mailGuard) hasEnded() bool {
 	select {
 	case <-g.ended():
-		return false
-	default:
 		return true
+	default:
+		return false
 	}
 }
 
@@ -147,15 +151,20 @@ func (a *treeActor) evict() {
 // hideName follows each message of the life cycle. Protoactor may then end the actor, and remove whoever has its name from the registry.
 func (a *treeActor) hideName() {
 	if a.evicted.Load() && !a.ended.Load() {
-		hidden := actor.NewPID(a.pid.GetAddress(), a.pid.GetId()+"~abandoned")
-		hostapi.Pin(hidden, a)
-		*hostapi.Self(a.ctx) = hidden
+		hostapi.SetSelf(a.ctx, a.hiddenPID())
 	}
+}
+
+// hiddenPID returns a PID that leads to the actor, and whose name nobody has.
+func (a *treeActor) hiddenPID() *actor.PID {
+	hidden := actor.NewPID(a.pid.GetAddress(), a.pid.GetId()+"~ending")
+	hostapi.Pin(hidden, a)
+	return hidden
 }
 
 // showName undoes hideName for the user's code, and for those who watch the actor.
 func (a *treeActor) showName() {
 	if a.evicted.Load() {
-		*hostapi.Self(a.ctx) = a.pid
+		hostapi.SetSelf(a.ctx, a.pid)
 	}
 }

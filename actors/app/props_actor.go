@@ -120,7 +120,13 @@ func (a *treeActor) SendSystemMessage(pid *actor.PID, msg any) {
 func (a *treeActor) Stop(pid *actor.PID) { a.recipient(&actor.Stop{}).Stop(pid) }
 
 // backlog returns how many messages wait for the actor.
-func (a *treeActor) backlog() int { return a.cell.UserMessageCount() }
+func (a *treeActor) backlog() int {
+	messages := a.cell.UserMessageCount()
+	if mail := a.inheritedMail(); mail != nil {
+		messages += int(mail.left.Load())
+	}
+	return messages
+}
 
 // A probe runs in an actor's turn. It is a system message, so it waits only for the present message, and the actor does not see it.
 type probe func()

@@ -99,17 +99,21 @@ func refuse(system *actor.ActorSystem, who *actor.PID, envelope *actor.MessageEn
 	system.DeadLetter.SendUserMessage(who, envelope)
 }
 
-// Reclaim takes a message from the mailbox of an actor that has ended, and reports whether it has gone back through the door.
+// Reclaim takes a message from the mailbox of an actor that has ended, and reports whether it has gone back through the door, or is kept
+// for a restart.
 func (a *treeActor) Reclaim(msg any) bool {
-	envelope, isEnvelope := msg.(*actor.MessageEnvelope)
+	if a.inheritedMail().postpones(msg) {
+		return true
+	}
 	var stamp departure.Stamp
 	if p, isPosted := msg.(*posted); isPosted {
-		envelope, isEnvelope, stamp = &p.envelope, true, p.stamp
+		msg, stamp = &p.envelope, p.stamp
 	}
+	envelope, isEnvelope := msg.(*actor.MessageEnvelope)
 	if a.isSoleTop() {
 		a.guard.role().departure.Close()
 	}
-	return a.isFront() && isEnvelope && !a.guard.claim(envelope, stamp)
+	return a.isFront() && isEnvelope && !a.guard.claim(envelope, stamp) || a.keep(msg)
 }
 
 // hasEndedWithFront reports whether an actor that has ended is a front, or was stopped because one above it or the whole tree is ending.
@@ -122,8 +126,8 @@ func (a *treeActor) hasEndedWithFront() bool {
 	return a.guard.isOnItsWayOut()
 }
 
-// dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. The message goes back through the door, or is
-// refused. Where the user has ended an ordinary child, it is dropped as in Proto.Actor.
+// dispose takes a message that Proto.Actor would drop in silence, since its actor has ended. The message goes back through the door, is
+// kept or is refused. Where the user has ended an ordinary child, it is dropped as in Proto.Actor.
 func (a *treeActor) dispose(msg any) {
 	if a.Reclaim(msg) || !a.hasEndedWithFront() {
 		return
@@ -133,8 +137,12 @@ func (a *treeActor) dispose(msg any) {
 	}
 	switch body := actor.UnwrapEnvelopeMessage(msg).(type) {
 	case *process.Request:
-		if body.Withhold() { // another worker of a broadcast pool may have taken it
+		if a.isSoleTop() || body.Withhold() { // another worker of a broadcast pool may have taken it
 			body.Refuse(a.pid)
+		}
+	case process.TopicDelivery: // the mailbox has unpacked its events
+		if sender := actor.UnwrapEnvelopeSender(msg); sender != nil {
+			a.guard.tree.system.Root.Send(sender, body.GetAutoResponse(nil))
 		}
 	case actor.SystemMessage, actor.AutoReceiveMessage, actor.MessageBatch, *actor.DeadLetterResponse, promotion:
 	default:

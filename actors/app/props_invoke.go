@@ -15,12 +15,21 @@ var _ hostapi.Interceptor = (*treeActor)(nil)
 
 // Post implements hostapi.Interceptor.
 func (a *treeActor) Post(msg any, isSystem bool) {
+	if _, resumes := msg.(*actor.ResumeMailbox); resumes {
+		a.inheritedMail().goOn()
+	}
 	if b := a.guard.tree.backlog.Load(); b != nil && (!isSystem || mayBeStep(msg)) {
 		b.post(a, msg, isSystem)
 		return
 	}
 	a.cell.Enqueue(msg, isSystem)
+	if !isSystem {
+		a.Posted()
+	}
 }
+
+// Posted implements hostapi.Interceptor.
+func (a *treeActor) Posted() { a.keptMail().keepOrder() }
 
 // mayBeStep reports whether a system message can be a step of a job, as the start or the end of an actor and a continuation can.
 func mayBeStep(msg any) bool {
@@ -34,6 +43,9 @@ func mayBeStep(msg any) bool {
 // InvokeUser implements hostapi.Interceptor.
 func (a *treeActor) InvokeUser(msg any) {
 	g := a.guard
+	if a.inheritedMail().postpones(msg) {
+		return
+	}
 	if a.ended.Load() {
 		a.dispose(msg)
 		return
@@ -77,6 +89,7 @@ func (a *treeActor) invokeSystem(msg any) {
 		msg()
 	case *actor.Started, *actor.Stop, *actor.Restart, *actor.Watch, *actor.Unwatch, *actor.Terminated, *actor.Failure:
 		a.cell.DeliverSystem(msg)
+		a.keptMail().showName()
 	default: // a continuation of ReenterAfter
 		a.giveWay(msg)
 		defer a.guard.tree.stir()

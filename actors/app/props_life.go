@@ -155,7 +155,7 @@ func (t topSpawner) SpawnNamed(props *actor.Props, name string) (pid *actor.PID,
 		own := strings.TrimSuffix(name, "@"+t.guard.group())
 		props.Configure(journal.Qualified{Own: own, Refused: func(why error) { t.guard.fail(name, why) }}.CheckJournals)
 	}
-	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit), name) // StartWait's own copy
+	pid, err = t.RootContext.SpawnNamed(props.Configure(s.inherit, s.succeed), name) // StartWait's own copy
 	if err == nil {
 		if !s.isSingle(pid) {
 			t.guard.topIsRouter.Store(true)

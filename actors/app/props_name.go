@@ -38,7 +38,12 @@ func (g *mailGuard) takeName(name string) string {
 	return name
 }
 
-func (g *mailGuard) releaseName() { nameHolders.CompareAndDelete(g.name, g) }
+// releaseName leaves a name that is kept for a restart to the keptMail.
+func (g *mailGuard) releaseName() {
+	if kept := g.kept.Load(); kept == nil || kept.isGivenUp() {
+		nameHolders.CompareAndDelete(g.name, g)
+	}
+}
 
 func (g *mailGuard) group() string {
 	group, _, _ := strings.Cut(g.role().Instance(), "/")

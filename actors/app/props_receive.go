@@ -45,6 +45,10 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 	a.progress()
 	a.showName()
 	defer a.hideName()
+	if event != nil {
+		a.keptMail().showName()
+		defer func() { a.keptMail().hideName() }()
+	}
 	switch event := event.(type) {
 	case *actor.Started:
 		if !a.connected.Swap(true) && g.tree.has(halted) { // a restarted router makes workers long after its spawn has returned
@@ -64,6 +68,8 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 			g.fail(a.pid.GetId(), errors.New("app: the actor's supervision would have restarted it, because of a panic or of a failure below it"))
 		}
 	case *actor.Stopping:
+		a.beginToKeep()
+		a.inheritedMail().release()
 		a.stoppingAt.Store(new(time.Now()))
 		a.leaveVacancy()
 		defer a.childless.Store(true)
@@ -71,6 +77,7 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 		a.leaveVacancy()
 		a.countDropped(a.backlog())
 		a.ended.Store(true)
+		a.keptMail().noteEnd()
 		defer g.tree.remove(a)
 		defer func() { // a behaviour may end at this message
 			if behaviour, is := a.ctx.Actor().(process.Terminator); is && behaviour.HasTerminatePanicked() {
@@ -116,7 +123,9 @@ func (a *treeActor) receiveWork(msg, body any, now time.Duration) {
 	case b != nil && !process.IsInternal(body) && b.skips(a, msg):
 		refuse(a.guard.tree.system, a.pid, actor.WrapEnvelope(msg))
 	case !a.mayWork(body, now):
-		a.guard.refuseLate(a.pid, actor.WrapEnvelope(msg))
+		if !a.keep(msg) {
+			a.guard.refuseLate(a.pid, actor.WrapEnvelope(msg))
+		}
 	case isCall && !takesCallsItself(a.ctx.Actor()) && !call.Take():
 	case isCall && a.isFront() && !process.KnowsCalls(a.ctx.Actor()):
 		whole := actor.WrapEnvelope(msg)

@@ -45,10 +45,18 @@ func (g *mailGuard) promote(role *Context, s Start) (hasEnded bool, err error) {
 	return false, nil
 }
 
-// awaitPromoted returns when the actors that get calls have handled Promoted.
+// awaitPromoted returns when the actors that get calls have handled Promoted. A top actor with inherited mail has had that in its start, and
+// would answer only after the mail.
 func (g *mailGuard) awaitPromoted(ctx context.Context) error {
+	mail := g.inherited.Load()
+	mail.release() // a child may ask the top actor
 	for _, a := range g.fronts() {
-		_ = process.Touch(ctx, g.tree.system, a.pid) // a child's end is its supervisor's business
+		if mail == nil || !a.isTop {
+			_ = process.Touch(ctx, g.tree.system, a.pid) // a child's end is its supervisor's business
+		}
+	}
+	if mail != nil {
+		return nil
 	}
 	return process.Touch(ctx, g.tree.system, g.top.Load())
 }

@@ -83,16 +83,17 @@ func (c *Config) start() state {
 
 // shell acts for one controller. It decides nothing.
 type shell struct {
-	cfg     *Config // nil until it comes
-	told    Phase   // last
-	system  *actor.ActorSystem
-	inst    *actor.PID // the current value's actor
-	role    heldRole
-	disarm  func()
-	journal journal
-	waits   Wait // as last reported
-	ticket  uint32
-	asked   bool // a stop from outside has become a Shutdown
+	cfg      *Config // nil until it comes
+	told     Phase   // last
+	system   *actor.ActorSystem
+	inst     *actor.PID // the current value's actor
+	role     heldRole
+	disarm   func()
+	journal  journal
+	waits    Wait // as last reported
+	ticket   uint32
+	asked    bool // a stop from outside has become a Shutdown
+	restarts restarts
 
 	latest atomic.Pointer[instance] // the actor behind inst, once that has begun
 }
@@ -181,6 +182,7 @@ func (h *shell) takeTurnUnasked(ctx actor.Context) {
 
 func (h *shell) terminate(error) {
 	h.role.leave()
+	h.restarts.end()
 	if h.inst != nil {
 		h.system.Root.Stop(h.inst)
 	}
@@ -196,6 +198,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		leaving := departure.Of(entry)
 		leaving.IsPatient, leaving.IsUnchecked = h.cfg.Limits.Patient, h.cfg.Limits.StopTimeout == UncheckedStopTimeout
 		leaving.DrainTimeout, leaving.CallGrace = drain.Times(h.cfg.Limits.DrainTimeout, h.cfg.Limits.CallGrace)
+		leaving.Succession = h.restarts.of(fx.Start)
 		h.role = heldRole{departure: leaving, context: entry, end: leave}
 		ctx.Send(h.inst, &enter{gen: fx.Gen, ctx: entry, start: fx.Start})
 		if fx.Start.Role == app.Active { // calls wait for the end of Start in the instance's mailbox
@@ -233,6 +236,7 @@ func (h *shell) perform(ctx actor.Context, effect effect) {
 		h.disarm()
 		h.disarm = func() {} // what it held is free
 	case tellReport:
+		h.restarts.note(fx.Report.Phase)
 		h.tell(fx.Report)
 		h.waits, h.ticket = fx.Report.Waits, fx.Report.Ticket
 		h.takeTurnUnasked(ctx)

@@ -96,3 +96,34 @@ func (r *heldRole) overtime(timer expired) time.Duration {
 	}
 	return time.Until(began.Add(r.armed.After + time.Duration(r.departure.Overtime.Load())))
 }
+
+// restarts has the Succession of the role that was entered last.
+type restarts struct {
+	succession *departure.Succession // nil if no restart can follow
+	epoch      uint64                // of an active role; zero for a standby
+}
+
+// of returns the Succession for an entry.
+func (r *restarts) of(start app.Start) *departure.Succession {
+	var epoch uint64
+	if start.Role == app.Active {
+		epoch = start.Epoch
+	}
+	if r.succession == nil || r.epoch != epoch {
+		r.end()
+		r.succession, r.epoch = &departure.Succession{}, epoch
+	}
+	return r.succession
+}
+
+// note takes each phase that is reported. A restart in place reports none in which the instance rests.
+func (r *restarts) note(phase Phase) {
+	if phase == Idle || phase == Quiesced || phase == Failed || phase == Completed {
+		r.end()
+	}
+}
+
+func (r *restarts) end() {
+	r.succession.End()
+	r.succession = nil
+}

@@ -135,16 +135,16 @@ func TestWhatWaitsReachesTheNextInstanceHoweverARoleEnds(t *testing.T) {
 	}
 }
 
-func TestAMessageWithoutAWayBackIsADeadLetterAfterAPanic(t *testing.T) {
+func TestAMessageWithoutAWayBackOutlastsThePanicOfAnActor(t *testing.T) {
+	var handled atomic.Int64
 	for kind, newApp := range frontsOf(func(msg any) {
 		if msg == 0 {
 			time.Sleep(time.Second)
 			panic("poison")
 		}
+		handled.Add(1)
 	}) {
-		if kind == "callee" { // Proto.Actor restarts it with its mailbox
-			continue
-		}
+		handled.Store(0)
 		byDefault(t, newApp, func(t *testing.T, s *stage) {
 			var dead atomic.Int64
 			s.system.EventStream.Subscribe(func(ev any) {
@@ -155,8 +155,12 @@ func TestAMessageWithoutAWayBackIsADeadLetterAfterAPanic(t *testing.T) {
 			for _, n := range []int{0, 1, 1, 1} {
 				_ = s.target(2).Send(n)
 			}
-			if time.Sleep(10 * time.Second); dead.Load() != 3 {
-				t.Errorf("%s: %d dead letters", kind, dead.Load())
+			want := int64(3)
+			if kind == "app.App" { // it is no actor
+				want = 0
+			}
+			if time.Sleep(10 * time.Second); handled.Load() != want || dead.Load() != 3-want {
+				t.Errorf("%s: %d are handled, and %d are dead letters", kind, handled.Load(), dead.Load())
 			}
 		})
 	}

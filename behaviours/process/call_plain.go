@@ -33,7 +33,7 @@ func KnowsCalls(a actor.Actor) bool {
 // the end of a linked actor, or the question whether a slow call has been handled. It is for middleware.
 func IsInternal(msg any) bool {
 	switch msg.(type) {
-	case *fired, *Down, *Exited, *followUp:
+	case *fired, *Down, *Exited, *exitSignal, *followUp:
 		return true
 	}
 	return false

@@ -72,6 +72,9 @@ type Departure struct {
 	// Journals is above the persistent actors of the role. It is closed before a successor may start.
 	Journals journal.Fence
 
+	// Succession is set before the role is used. It is nil if no controller restarts the instance.
+	Succession *Succession
+
 	// Meter bounds what waits behind the door while that is open.
 	Meter Meter
 

@@ -69,6 +69,8 @@ type Interceptor interface {
 	StopWatcher
 	// Post runs in the sender's goroutine. It passes a message on with Cell.Enqueue.
 	Post(msg any, isSystem bool)
+	// Posted runs in the sender's goroutine, after a user message whose post has begun before Attach.
+	Posted()
 	// InvokeUser gets a user message from the queue, also after the actor's end. It passes that on with Cell.Deliver.
 	InvokeUser(msg any)
 	// InvokeSystem gets a system message from the queue. It passes that on with Cell.DeliverSystem.
@@ -124,6 +126,7 @@ func passOnCells(next actor.SpawnFunc) actor.SpawnFunc {
 // A SelfStarting mailbox takes the messages that come during a spawn by itself.
 type SelfStarting interface {
 	actor.Mailbox
+	actor.MessageInvoker // it stands between its queue and the actor
 	// FinishesStops reports whether it makes the other repairs of a Cell too.
 	FinishesStops() bool
 	// IsDefault is Cell.IsDefault.
@@ -173,6 +176,12 @@ func (c *Cell) IsDefault() bool {
 	}
 	return c.hasDefaultQueue && c.hasDefaultDispatcher
 }
+
+// IsMailbox is false for a Cell that is only a middleware.
+func (c *Cell) IsMailbox() bool { return c.queue != nil }
+
+// IsSuspended reports whether the queue has been told to give out no user message.
+func (c *Cell) IsSuspended() bool { return c.isSuspended.Load() }
 
 var defaultDispatcher = reflect.TypeOf(actor.NewDefaultDispatcher(0))
 
@@ -231,6 +240,9 @@ func (c *Cell) post(msg any, isSystem bool) {
 		return
 	}
 	c.Enqueue(msg, isSystem)
+	if !isSystem && c.hasInterceptor.Load() {
+		c.interceptor.Posted()
+	}
 }
 
 // Enqueue puts a message into the queue, past the Interceptor.
@@ -242,7 +254,7 @@ func (c *Cell) Enqueue(msg any, isSystem bool) {
 		c.queue.PostUserMessage(msg)
 	case isSystem:
 		c.startup.postSystem(c.queue, msg)
-	case isStartTouch(msg) && !c.hasDefaultQueue:
+	case IsStartTouch(msg) && !c.hasDefaultQueue:
 		PostWithinLimit(func() { c.startup.postUser(c.queue, msg) })
 	default:
 		c.startup.postUser(c.queue, msg)
@@ -256,6 +268,15 @@ func (c *Cell) InvokeUserMessage(msg any) {
 		return
 	}
 	c.Deliver(msg)
+}
+
+// InvokeQueued has the actor handle a message as if its queue had given it out. Only the actor's turn may call it.
+func (c *Cell) InvokeQueued(msg any) {
+	var invoker actor.MessageInvoker = c
+	if own, is := c.queue.(SelfStarting); is {
+		invoker = own
+	}
+	invoker.InvokeUserMessage(msg)
 }
 
 // InvokeSystemMessage implements actor.MessageInvoker.

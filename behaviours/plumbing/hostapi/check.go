@@ -24,6 +24,10 @@ func Check(system *actor.ActorSystem) error { return checkFields(hostFields(syst
 
 func hostFields(system *actor.ActorSystem) []hostField {
 	props, context := reflect.TypeFor[actor.Props](), contextType(system)
+	extras := reflect.TypeFor[*struct{}]()
+	if f, has := context.FieldByName("extras"); has && f.Type.Kind() == reflect.Pointer {
+		extras = f.Type
+	}
 	return []hostField{
 		{props, "spawner", reflect.TypeFor[actor.SpawnFunc]()},
 		{props, "producer", reflect.TypeFor[actor.ProducerWithActorSystem]()},
@@ -42,6 +46,8 @@ func hostFields(system *actor.ActorSystem) []hostField {
 		{hostMailbox.Elem(), "userMailbox", reflect.TypeFor[userQueue]()},
 		{context, "self", reflect.TypeFor[*actor.PID]()},
 		{context, "props", reflect.TypeFor[*actor.Props]()},
+		{context, "extras", extras},
+		{extras.Elem(), "stash", reflect.TypeFor[stash]()},
 	}
 }
 
@@ -53,18 +59,18 @@ func contextType(system *actor.ActorSystem) (found reflect.Type) {
 	return found
 }
 
-// areSameInterface compares two interfaces by their methods, since a private one cannot be named here.
-func areSameInterface(a, b reflect.Type) bool {
-	isInterface := func(t reflect.Type) bool { return t != nil && t.Kind() == reflect.Interface }
-	if !isInterface(a) || !isInterface(b) {
+// hasMethodsOf compares a type with an interface by their methods, since a private one cannot be named here. It is true for the same
+// interface, and for a pointer that implements it.
+func hasMethodsOf(have, want reflect.Type) bool {
+	if have == nil || want.Kind() != reflect.Interface || !have.Implements(want) {
 		return false
 	}
-	return a.Implements(b) && b.Implements(a)
+	return have.Kind() == reflect.Pointer || have.Kind() == reflect.Interface && want.Implements(have)
 }
 
 func checkFields(fields []hostField) error {
 	for _, f := range fields {
-		if have, _ := f.owner.FieldByName(f.name); have.Type != f.want && !areSameInterface(have.Type, f.want) {
+		if have, _ := f.owner.FieldByName(f.name); have.Type != f.want && !hasMethodsOf(have.Type, f.want) {
 			return fmt.Errorf("this version of Proto.Actor is not supported: %v has no field %s of type %v; build with github.com/asynkron/protoactor-go %s",
 				f.owner, f.name, f.want, supportedHosts)
 		}

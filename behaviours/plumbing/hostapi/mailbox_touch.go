@@ -10,7 +10,8 @@ import (
 // that already, and an actor that has panicked waits for its supervisor.
 var StartTouch = &actor.Touch{}
 
-func isStartTouch(envelope any) bool {
+// IsStartTouch reports whether a message or envelope is StartTouch.
+func IsStartTouch(envelope any) bool {
 	touch, _ := actor.UnwrapEnvelopeMessage(envelope).(*actor.Touch)
 	return touch == StartTouch
 }

@@ -28,8 +28,3 @@ func Pinned(pid *actor.PID) actor.Process {
 
 // forgetProcess makes a PID look up its name again.
 func forgetProcess(pid *actor.PID) { cacheOf(pid).Store(nil) }
-
-// Self returns where an actor's context keeps its PID. Only the actor's own turn may write there.
-func Self(c actor.Context) **actor.PID {
-	return pointerTo[*actor.PID](reflect.ValueOf(c).Elem().FieldByName("self"))
-}
