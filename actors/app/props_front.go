@@ -113,7 +113,8 @@ func (a *treeActor) Reclaim(msg any) bool {
 	if a.isSoleTop() {
 		a.guard.role().departure.Close()
 	}
-	return a.isFront() && isEnvelope && !a.guard.claim(envelope, stamp) || a.keep(msg)
+	hasGoneBack := a.isFront() && isEnvelope && !a.guard.claim(envelope, stamp)
+	return hasGoneBack || a.keep(msg)
 }
 
 // hasEndedWithFront reports whether an actor that has ended is a front, or was stopped because one above it or the whole tree is ending.

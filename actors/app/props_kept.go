@@ -30,7 +30,7 @@ const futurePatience = time.Second
 // keptMail is the mail of a top actor whose tree has failed.
 type keptMail struct {
 	top    *treeActor
-	hidden *actor.PID // what Proto.Actor takes out of the registry in place of the actor's name
+	hidden *actor.PID // the PID whose name Proto.Actor takes out of the registry, in place of the actor's
 	// isSucceeded is true from just before the name passes on.
 	isSucceeded atomic.Bool
 
@@ -229,7 +229,8 @@ func (k *keptMail) take(next keptPhase) (messages []any) {
 	if k.overflow > 0 {
 		k.warn("messages to an actor that restarts have exceeded their share of the memory, and are dead letters", k.overflow)
 	}
-	messages, k.messages, k.phase = k.messages, nil, next
+	messages, k.messages = k.messages, nil
+	k.phase = next
 	return messages
 }
 

@@ -255,7 +255,7 @@ func (t *turn) tell() {
 	if t.Waits == ToStart {
 		r.Phase, r.Role, r.Epoch, r.Handover = Starting, t.Goal.start().Role, t.Goal.Epoch, nil
 	}
-	if r.Phase == Idle || r.Phase == Quiesced || r.Phase == Failed || r.Phase == Completed {
+	if r.Phase.rests() {
 		t.spend()
 	}
 	if t.Phase == Running && t.Step < len(t.Limits.Phases) {

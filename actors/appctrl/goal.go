@@ -2,6 +2,7 @@ package appctrl
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/gendac/gendac/actors/app"
 	"github.com/gendac/gendac/behaviours/lease"
@@ -107,6 +108,9 @@ func (p Phase) String() string {
 	}
 	return fmt.Sprintf("Phase(%d)", uint8(p))
 }
+
+// rests reports whether the instance has no role in the phase, and no callback under way.
+func (p Phase) rests() bool { return slices.Contains([]Phase{Idle, Quiesced, Failed, Completed}, p) }
 
 // MarshalText encodes the phase as its name.
 func (p Phase) MarshalText() ([]byte, error) {

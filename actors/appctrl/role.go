@@ -100,7 +100,7 @@ func (r *heldRole) overtime(timer expired) time.Duration {
 // restarts has the Succession of the role that was entered last.
 type restarts struct {
 	succession *departure.Succession // nil if no restart can follow
-	epoch      uint64                // of an active role; zero for a standby
+	epoch      uint64                // the epoch of an active role; zero for a standby
 }
 
 // of returns the Succession for an entry.
@@ -116,9 +116,9 @@ func (r *restarts) of(start app.Start) *departure.Succession {
 	return r.succession
 }
 
-// note takes each phase that is reported. A restart in place reports none in which the instance rests.
+// note takes each phase that is reported. During a restart in place, the instance rests in none.
 func (r *restarts) note(phase Phase) {
-	if phase == Idle || phase == Quiesced || phase == Failed || phase == Completed {
+	if phase.rests() {
 		r.end()
 	}
 }

@@ -135,6 +135,7 @@ func TestOperations(t *testing.T) {
 		playReleases(t, seed)
 		playTrees(t, seed, total)
 		playForwarders(t, seed, total)
+		playMail(t, seed, total)
 		playRoles(t, seed, total)
 		playBooks(t, seed, total)
 		playPayouts(t, seed, total)
@@ -164,7 +165,7 @@ func TestOperations(t *testing.T) {
 	if *seedCount >= 8 && k.total.Reminders == 0 {
 		t.Error("no seed has had a reminder fire")
 	}
-	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd}, mishapVerbs, treeMishaps, payoutDraws, forecastOutcomes) {
+	for _, what := range slices.Concat([]string{powerCut, loseMinority, "store-move", burst, reusedAddress, idleEnd, topPanics}, mishapVerbs, treeMishaps, payoutDraws, forecastOutcomes) {
 		if *seedCount >= seedsOfCI && total.struck[what] == 0 {
 			t.Errorf("no seed has struck %s", what)
 		}

@@ -24,6 +24,18 @@ const (
 
 var treeMishaps = []string{actorHangs, calleeLost, actorBacklog}
 
+// befalls tells the judge of a mishap of the instance.
+func (s *stay) befalls(mishap string, isFailure bool) {
+	r := s.member.run
+	r.judge.note("db: %s", mishap)
+	r.judge.mu.Lock()
+	r.judge.tally.struck[mishap]++
+	r.judge.mu.Unlock()
+	if isFailure { // as the fault crash does, until the failure can have been found
+		r.causes.add(cause{kind: failed, member: s.member.Name(), group: s.name.Unit.String()}, process.DefaultTimeout)
+	}
+}
+
 // befall has the run's mishap happen at the second call that arrives.
 func (f *forest) befall(ctx *genserver.Context) {
 	known, is := acting.Load(app.From(ctx))
@@ -31,13 +43,7 @@ func (f *forest) befall(ctx *genserver.Context) {
 		return
 	}
 	r := known.(*stay).member.run
-	r.judge.note("db: %s", f.mishap)
-	r.judge.mu.Lock()
-	r.judge.tally.struck[f.mishap]++
-	r.judge.mu.Unlock()
-	if f.mishap != actorBacklog { // as the fault crash does, until the failure can have been found
-		r.causes.add(cause{kind: failed, member: app.From(ctx).Member(), group: known.(*stay).name.Unit.String()}, process.DefaultTimeout)
-	}
+	known.(*stay).befalls(f.mishap, f.mishap != actorBacklog)
 	switch f.mishap {
 	case actorHangs:
 		<-r.over

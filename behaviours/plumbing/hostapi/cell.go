@@ -126,7 +126,7 @@ func passOnCells(next actor.SpawnFunc) actor.SpawnFunc {
 // A SelfStarting mailbox takes the messages that come during a spawn by itself.
 type SelfStarting interface {
 	actor.Mailbox
-	actor.MessageInvoker // it stands between its queue and the actor
+	actor.MessageInvoker // the mailbox stands between its queue and the actor
 	// FinishesStops reports whether it makes the other repairs of a Cell too.
 	FinishesStops() bool
 	// IsDefault is Cell.IsDefault.
