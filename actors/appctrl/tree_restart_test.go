@@ -107,6 +107,11 @@ func panicsBesideWork(takes time.Duration) deed {
 	}
 }
 
+func panicsAboveAHungChild(ctx actor.Context) {
+	ctx.Spawn((&clerk{stopTakes: 2 * time.Minute}).props())
+	panic("poison")
+}
+
 // failures end the top actor's instance, which restarts in place.
 var failures = map[string]deed{
 	"a panic":             panics,
@@ -276,17 +281,14 @@ type events struct{ batch }
 func (events) GetAutoResponse(actor.Context) any { return "delivered" }
 
 func TestKeptMailBecomesDeadLettersWithoutARestart(t *testing.T) {
-	slowly := after(time.Second, panics)
+	slowly := after(time.Second, panicsBesideWork(2*time.Second))
 	for ending, e := range map[string]struct {
 		first []any
 		then  func(*stage)
 	}{
-		"too many panics": {[]any{slowly, slowly, slowly}, func(*stage) {}},
-		"a hang":          {[]any{after(2*time.Minute, panics)}, func(*stage) {}},
-		"a child that hangs": {[]any{after(time.Second, func(ctx actor.Context) {
-			ctx.Spawn((&clerk{stopTakes: 2 * time.Minute}).props())
-			panic("poison")
-		})}, func(*stage) {}},
+		"too many panics":    {[]any{slowly, slowly, slowly}, func(*stage) {}},
+		"a hang":             {[]any{after(2*time.Minute, panics)}, func(*stage) {}},
+		"a child that hangs": {[]any{after(time.Second, panicsAboveAHungChild)}, func(*stage) {}},
 		"a standby's role":   {[]any{slowly}, func(s *stage) { s.tell(appctrl.Goal{Want: appctrl.Standby, Epoch: 3}) }},
 		"another epoch":      {[]any{slowly}, func(s *stage) { s.tell(s.active(3)) }},
 		"the lease":          {[]any{slowly}, func(s *stage) { s.lease.Lapse() }},
@@ -299,7 +301,7 @@ func TestKeptMailBecomesDeadLettersWithoutARestart(t *testing.T) {
 				c.watchDeadLetters(s.system)
 				former, _ := s.system.ProcessRegistry.GetLocal("tree")
 				s.mail(append(e.first, 0, 1, 2)...)
-				time.Sleep(1500 * time.Millisecond)
+				time.Sleep(2500 * time.Millisecond)
 				e.then(s)
 				time.Sleep(3 * time.Minute)
 				c.want(t, kind+", "+ending, nil, upTo(3))
@@ -477,4 +479,63 @@ func TestAFloodOfMailKeepsItsOrderThroughRestarts(t *testing.T) {
 		cancel()
 		_ = system.Root.StopFuture(controller).Wait()
 	}
+}
+
+func TestAPlannedStopKeepsNoMail(t *testing.T) {
+	c := &clerk{}
+	byDefault(t, tops["plain"](c), func(t *testing.T, s *stage) {
+		s.mail(deed(func(ctx actor.Context) { ctx.Spawn((&clerk{stopTakes: 10 * time.Second}).props()) }))
+		s.tell(quiesce)
+		time.Sleep(5 * time.Second)
+		if err := s.system.Root.RequestFuture(c.self.Load(), 0, time.Millisecond).Wait(); !errors.Is(err, actor.ErrDeadLetter) {
+			t.Error(err)
+		}
+	})
+}
+
+func TestTheMailOfAnAbandonedStandbyBecomesDeadLetters(t *testing.T) {
+	c := &clerk{}
+	byDefault(t, tops["warm"](c), func(t *testing.T, s *stage) {
+		c.watchDeadLetters(s.system)
+		s.tell(appctrl.Goal{Want: appctrl.Standby, Epoch: 3})
+		time.Sleep(time.Second)
+		s.mail(after(time.Second, panicsAboveAHungChild), 0, 1)
+		time.Sleep(time.Minute)
+		s.mail(after(time.Second, panics), 2)
+		time.Sleep(5 * time.Second)
+		c.want(t, s.reported(), []int{2}, upTo(2))
+	})
+}
+
+func TestAnActorThatHasPanickedGetsNoMoreKeptMail(t *testing.T) {
+	c := &clerk{}
+	byDefault(t, tops["plain"](c), func(t *testing.T, s *stage) {
+		var failed, next *app.Context
+		s.mail(after(time.Second, panics), deed(func(ctx actor.Context) {
+			failed = app.From(ctx)
+			failures["a panic in a continuation"](ctx)
+		}), deed(func(ctx actor.Context) { next = app.From(ctx) }), 0)
+		time.Sleep(time.Minute)
+		if c.want(t, "", upTo(1), nil); next == failed {
+			t.Error("the actor has handled a message after its panic")
+		}
+	})
+}
+
+func TestKeptMailDoesNotKeepAMachineFromBecomingReady(t *testing.T) {
+	c := &clerk{}
+	byDefault(t, app.Props("tree", process.Props(func(ctx actor.Context) process.Machine[struct{}, any, any] {
+		isReady := false
+		ctx.Send(ctx.Self(), deed(func(actor.Context) { isReady = true }))
+		return process.Machine[struct{}, any, any]{
+			Lift:    func(ctx actor.Context) (any, bool) { c.Receive(ctx); return nil, false },
+			Step:    func(s struct{}, _ any) (struct{}, []any) { return s, nil },
+			Perform: func(actor.Context, any) {},
+			Ready:   func() bool { return isReady },
+		}
+	})), func(t *testing.T, s *stage) {
+		s.mail(after(time.Second, panics), 0)
+		time.Sleep(2 * time.Second)
+		c.want(t, s.reported(), upTo(1), nil)
+	})
 }
