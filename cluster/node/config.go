@@ -59,8 +59,7 @@ type Config struct {
 	// MayReplace, if it is not nil, is asked before ApplyFile replaces the cluster's specification, which it must not change. If it returns
 	// an error, that specification stays, and the alarm file-not-applied gives the reason.
 	MayReplace func(current *spec.Spec) error
-	// LenientIfNew gives a new cluster spec.LenientTiming, if Spec has the default timing. ApplyFile then keeps whichever of the two the cluster has,
-	// or a longer one that the alarm cpu-starved has suggested. It replaces any other by the next longer of these.
+	// LenientIfNew gives a new cluster spec.LenientTiming, if Spec has the default timing. ApplyFile then keeps the timing that the cluster has.
 	LenientIfNew bool
 	// Process returns the constructor for an application that has a command, a VIP or a driver. If it is nil, the member runs such
 	// applications as "gendac node" does, unless Apps has an entry of the same name.

@@ -6,9 +6,14 @@ import (
 	"github.com/gendac/gendac/cluster/spec"
 )
 
+// keepsTiming reports whether the member leaves the timing to its cluster.
+func keepsTiming(cfg *Config) bool {
+	return cfg.LenientIfNew && cfg.Spec.Timing.OfLeases() == spec.DefaultTiming().OfLeases()
+}
+
 // lenientSpecifications returns Config.Spec with each lenient timing, or nil if a new cluster is to get Config.Spec as it is.
 func lenientSpecifications(cfg *Config) (all []*store.Specification) {
-	if !cfg.LenientIfNew || cfg.Spec.Timing.OfLeases() != spec.DefaultTiming().OfLeases() {
+	if !keepsTiming(cfg) {
 		return nil
 	}
 	for _, lenient := range fitness.WithLenientTimings(cfg.Spec) {

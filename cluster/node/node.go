@@ -107,7 +107,8 @@ func Start(cfg Config) (*Node, error) {
 		Name: cfg.Name, Open: cfg.applicant(), Own: own, Joined: cfg.joined, Addressed: cfg.addressed, Discovery: cfg.Discovery.String(), System: n.system,
 		Apps: cfg.Apps, Leaders: cfg.Leaders, Process: cfg.Process, Preflight: preflight, Placement: cfg.Placement, Fence: n.fence, FenceReadsGroup: readsGroup,
 		MaxDictionary: dictionaryLimit(cfg.MaxDictionary, memory.Limit()), ApplyFile: cfg.ApplyFile, MayReplace: cfg.MayReplace,
-		Lenient: lenientSpecifications(&cfg), Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
+		Lenient: lenientSpecifications(&cfg), KeepsTiming: keepsTiming(&cfg),
+		Now: cfg.now, NewIncarnation: genleader.NewIncarnation, Logger: n.cfg.Logger, Hooks: n.hooks(),
 		IsSystemShared: cfg.System != nil, Formers: func() map[uint64]bool { return n.note.Formers() },
 	})
 	if err := n.assemble(); err != nil {

@@ -2,9 +2,7 @@ package program
 
 import (
 	"fmt"
-	"slices"
 
-	"github.com/gendac/gendac/cluster/internal/assembly/fitness"
 	"github.com/gendac/gendac/cluster/spec"
 )
 
@@ -22,14 +20,16 @@ func (p Program) leavesTiming() bool {
 	return chosen == spec.Timing{}
 }
 
-// mayReplaceFounded is mayReplace for a cluster that may have got the lenient timing at its bootstrap, which nobody has written.
-// A longer one that cpu-starved has suggested is no obstacle either, if the program keeps it.
+// mayReplaceFounded is mayReplace for a cluster whose timing is no obstacle: the program keeps it, or it is the lenient one, which nobody has
+// written.
 func (p Program) mayReplaceFounded(current *spec.Spec) error {
 	err := p.mayReplace(current)
-	step := slices.IndexFunc(fitness.LenientTimings(), func(t spec.Timing) bool { return t.OfLeases() == current.Timing.OfLeases() })
+	derived := *current.Declared()
+	derived.Timing = spec.DefaultTiming()
+	derived.Timing.Settle = current.Timing.Settle
 	switch {
-	case err == nil || step < 0:
-		return err
+	case err == nil:
+		return nil
 	case p.leavesTiming():
 		if _, err := parse(p.derived(current.Cluster), func(s *spec.Spec) {
 			if p.Edit != nil {
@@ -39,11 +39,10 @@ func (p Program) mayReplaceFounded(current *spec.Spec) error {
 		}); err != nil {
 			return fmt.Errorf("the program does not fit the cluster's timing, so change it, or set a timing in Edit: %w", err)
 		}
-	case step > 0:
+	case current.Timing.OfLeases() == spec.LenientTiming().OfLeases():
+		derived.Timing.Heartbeat = current.Timing.Heartbeat
+	default:
 		return err
 	}
-	derived := *current.Declared()
-	derived.Timing = spec.DefaultTiming()
-	derived.Timing.Heartbeat, derived.Timing.Settle = current.Timing.Heartbeat, current.Timing.Settle
 	return p.mayReplace(&derived)
 }

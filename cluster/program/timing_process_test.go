@@ -35,14 +35,15 @@ func TestOnlyANewClusterGetsTheLenientTiming(t *testing.T) {
 	}
 }
 
-func TestARolloutShortensNoTimingOfAnOperator(t *testing.T) {
+func TestARolloutKeepsTheTimingOfAnOperator(t *testing.T) {
 	t.Parallel()
 	derived := string(Program{Entities: []*entity.Kind{counters("sums")}}.derived("tally"))
 	for name, c := range map[string]struct{ timing, want string }{
-		"a shorter one":     {"election: 400ms, lease: 900ms", "lease: 1s"},
-		"a longer lease":    {"lease: 2s, start_after: 3s", "lease: 10s"},
-		"a longer election": {"election: 600ms, start_after: 2s", "lease: 10s"},
-		"beyond lenient":    {"election: 5s, lease: 15s, start_after: 19s", "lease: 20s"},
+		"a shorter one":     {"election: 400ms, lease: 900ms", "lease: 900ms"},
+		"a longer lease":    {"lease: 2s, start_after: 3s", "lease: 2s"},
+		"a longer election": {"election: 600ms, start_after: 2s", "election: 600ms"},
+		"a wide margin":     {"election: 5s, lease: 15s, start_after: 40s", "start_after: 40s"},
+		"a heartbeat":       {"heartbeat: 50ms", "heartbeat: 50ms"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -23,7 +23,8 @@ import (
 type Config struct {
 	Name            string
 	Own             *store.Specification   // that the member is started with
-	Lenient         []*store.Specification // Own with each timing that a cluster keeps; a new one gets the first, or else Own
+	Lenient         []*store.Specification // Own with each lenient timing; a new one gets the first, or else Own
+	KeepsTiming     bool                   // Own has chosen no timing, so ApplyFile leaves that of the cluster
 	Open            *Applicant             // nil for a named member
 	Joined          bool                   // Own came from the cluster, not from the user
 	ApplyFile       bool                   // see node.Config.ApplyFile

@@ -16,7 +16,6 @@ import (
 	"github.com/gendac/gendac/cluster/internal/control/store"
 	"github.com/gendac/gendac/cluster/model"
 	"github.com/gendac/gendac/cluster/spec"
-	"github.com/gendac/gendac/gdict"
 )
 
 // settledFileKey has rollout.Files.Settled.
@@ -30,11 +29,15 @@ type fileKeeper struct {
 }
 
 // judgeFiles gathers the files of the members that are up. One that has yet to describe itself may have any.
-func judgeFiles(s *store.Specification, records *store.View, dict *gdict.Dict) rollout.FileVerdict {
+func (k *fileKeeper) judgeFiles(s *store.Specification, records *store.View) rollout.FileVerdict {
+	cfg, dict := &k.member.cfg, k.member.dict
 	settled, isRecorded := dict.Find(settledFileKey)
 	files, unsettled := rollout.Files{Settled: string(settled.Value)}, false
 	if !isRecorded && s.Number == 1 { // the first file needs no record, so a new cluster at rest writes nothing
 		files.Settled = s.Digest
+	}
+	if !cfg.Joined && isOwn(cfg, files.Settled) {
+		files.Retimed = ownFile(cfg, s)
 	}
 	for _, m := range records.Membership.Members {
 		said, described := records.Members[m.Member]
@@ -99,7 +102,7 @@ func (k *fileKeeper) act(ctx context.Context, leads bool) {
 	if leads {
 		_ = eraseAttempts(ctx, n.dict, func(a rollout.Attempt) bool { return a.IsStale(n.Specification().Spec) }) // it is tried again
 	}
-	switch v := judgeFiles(s, k.silent.without(records), n.dict); {
+	switch v := k.judgeFiles(s, k.silent.without(records)); {
 	case v.Code == rollout.Settle && leads:
 		_, _ = n.dict.Store(ctx, settledFileKey, []byte(v.Digest)) // it is tried again
 	case v.Code == rollout.Apply && n.cfg.ApplyFile && v.Digest == ownFile(&n.cfg, s):
@@ -121,13 +124,17 @@ func (k *fileKeeper) apply(ctx context.Context, current *store.Specification) er
 		}
 	}
 	options := admin.ApplyOptions{By: n.cfg.Name, Why: "all members were started with this specification", Expect: current.Number}
-	own, versions := ownToApply(&n.cfg, current), store.Versions(n.dict)
+	own, err := ownToApply(&n.cfg, current)
+	if err != nil {
+		return err
+	}
+	versions := store.Versions(n.dict)
 	isUndo := len(versions) > 1 && versions[1].Digest == own.Digest // an undo stops the groups that the last file has added
 	options.StopRemoved = isUndo || removesOnlyDeadGroups(current, own, new(n.records.View(model.Unit{})))
 	if _, err := n.Control().Apply(ctx, own.Spec, options); err != nil {
 		return err
 	}
-	_, err := n.dict.Store(ctx, settledFileKey, []byte(own.Digest))
+	_, err = n.dict.Store(ctx, settledFileKey, []byte(ownFile(&n.cfg, current)))
 	return err
 }
 
@@ -148,7 +155,7 @@ func removesOnlyDeadGroups(current, file *store.Specification, records *store.Vi
 func (k *fileKeeper) alarms(s *store.Specification, records *store.View) []admin.Alarm {
 	const mostNamed = 3
 	records = k.silent.without(*records)
-	v, who := judgeFiles(s, records, k.member.dict), "all members"
+	v, who := k.judgeFiles(s, records), "all members"
 	switch v.Code {
 	case rollout.Nothing, rollout.Settle:
 		return nil

@@ -1,6 +1,13 @@
 package assembly
 
-import "github.com/gendac/gendac/cluster/internal/control/store"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gendac/gendac/cluster/internal/control/store"
+	"github.com/gendac/gendac/cluster/internal/deep"
+	"github.com/gendac/gendac/cluster/spec"
+)
 
 // firstVersion returns the specification that the member gives a new cluster.
 func firstVersion(cfg *Config) *store.Specification {
@@ -29,16 +36,27 @@ func ownFile(cfg *Config, current *store.Specification) string {
 	return ownIn(cfg, current).Digest
 }
 
-// ownToApply returns the member's file with the shortest of its timings that is no shorter than the cluster's, or else with the longest.
-// An operator may have lengthened the cluster's timing because the load needs that. Files are still compared by ownIn: if their digests
-// changed with an upgrade, an old file would look new and be applied again.
-func ownToApply(cfg *Config, current *store.Specification) *store.Specification {
-	own, needed := cfg.Own, current.Spec.Timing
-	for _, longer := range cfg.Lenient {
-		if own.Spec.Timing.Lease >= needed.Lease && own.Spec.Timing.Election >= needed.Election {
-			break
-		}
-		own = longer
+// isOwn reports whether a digest is that of the member's file, with any of its timings.
+func isOwn(cfg *Config, digest string) bool {
+	return cfg.Own.Digest == digest || slices.ContainsFunc(cfg.Lenient, func(own *store.Specification) bool { return own.Digest == digest })
+}
+
+// ownToApply returns the member's file with the cluster's timing, unless the file has chosen one. An operator may have set that timing
+// by hand. Files are still compared by ownIn: if their digests changed with an upgrade, an old file would look new and be applied again.
+func ownToApply(cfg *Config, current *store.Specification) (*store.Specification, error) {
+	own := ownIn(cfg, current)
+	timing := current.Spec.Timing
+	timing.Settle = own.Spec.Timing.Settle
+	if own.Spec.Timing.Heartbeat != spec.DefaultTiming().Heartbeat {
+		timing.Heartbeat = own.Spec.Timing.Heartbeat
 	}
-	return own
+	if !cfg.KeepsTiming || timing == own.Spec.Timing {
+		return own, nil
+	}
+	kept := deep.Copy(own.Spec)
+	kept.Timing = timing
+	if err := kept.Validate(); err != nil {
+		return nil, fmt.Errorf("with the cluster's timing: %w", err)
+	}
+	return store.NewSpecification(kept)
 }

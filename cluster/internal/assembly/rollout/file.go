@@ -21,6 +21,7 @@ type Files struct {
 	Carriers []Carrier
 	Versions []spec.Version // that are kept, the latest first; at least one
 	Settled  string         // the digest of the last file that all members carried, and that needed nothing more; empty: none is recorded
+	Retimed  string         // the digest that the settled file has with the cluster's present timing; empty if that is not known
 }
 
 // A FileCode says what the files ask for.
@@ -66,7 +67,7 @@ func (f Files) judgeCommon(digest string) FileCode {
 	switch {
 	case digest == "" || digest == f.Settled:
 		return Nothing
-	case digest == f.Versions[0].Digest || f.overtaken(digest):
+	case digest == f.Versions[0].Digest, digest == f.Retimed, f.overtaken(digest):
 		return Settle
 	case f.wasApplied(digest) && f.Versions[0].Digest != f.Settled:
 		return Settle

@@ -43,3 +43,13 @@ func TestWhichFileIsNew(t *testing.T) {
 		}
 	}
 }
+
+func TestATimingThatIsAppliedByHandMakesNoFileNew(t *testing.T) {
+	f := Files{
+		Settled: "a", Retimed: "A", Versions: []spec.Version{{Number: 2, Digest: "b"}, {Number: 1, Digest: "a"}},
+		Carriers: []Carrier{{Digest: "A", Since: 2}},
+	}
+	if got := JudgeFiles(f); got.Code != Settle {
+		t.Errorf("%+v", got)
+	}
+}
