@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -36,9 +37,6 @@ func (k *fileKeeper) judgeFiles(s *store.Specification, records *store.View) rol
 	if !isRecorded && s.Number == 1 { // the first file needs no record, so a new cluster at rest writes nothing
 		files.Settled = s.Digest
 	}
-	if !cfg.Joined && isOwn(cfg, files.Settled) {
-		files.Retimed = ownFile(cfg, s)
-	}
 	for _, m := range records.Membership.Members {
 		said, described := records.Members[m.Member]
 		present := m.State == model.Up || m.State == model.Suspect
@@ -58,6 +56,9 @@ func (k *fileKeeper) judgeFiles(s *store.Specification, records *store.View) rol
 	}
 	if files.Versions = store.Versions(dict); len(files.Versions) == 0 || files.Versions[0].Number != s.Number {
 		return rollout.FileVerdict{}
+	}
+	if oldest := files.Versions[len(files.Versions)-1]; isOwn(cfg, cmp.Or(files.Settled, oldest.Digest)) {
+		files.Retimed = ownFile(cfg, s)
 	}
 	return rollout.JudgeFiles(files)
 }
