@@ -36,7 +36,7 @@ import (
 // to 5 s to return, and the actor is poisoned.
 //
 // If the instance fails and restarts in place, the new actor also gets the stash, and what was sent to the actor's PID. Otherwise what comes
-// after the role or the lease has ended becomes a dead letter, and the log says how many there were.
+// after the role or the lease has ended becomes a dead letter.
 // A call is refused, so that it can go to the next activation. Timers of package process, and messages to descendants, arrive until the lease
 // ends. After that an actor gets only the messages of its life cycle and continuations of ReenterAfter, unless it is a process.Machine with
 // a Stop function. A callback can outlast the lease: before an act that only one may do, ask Context.Active.

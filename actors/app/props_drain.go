@@ -22,8 +22,8 @@ const (
 
 // Drain implements departure.Tree. Most trees come to rest at once. In any other, a backlog follows the accepted work.
 func (g *mailGuard) Drain(ctx context.Context) {
-	defer func() { g.isCutShort.Store(g.failure() != nil || g.isCutOff()) }()
 	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && ctx.Err() == nil }
+	defer func() { g.isCutShort.Store(hasFailed() || g.failure() != nil || g.isCutOff()) }()
 	if hasFailed() || g.tree.awaitRest(ctx) {
 		return
 	}
@@ -97,7 +97,12 @@ func (g *mailGuard) Lost() (messages int) {
 		messages, ticks = b.lost(), b.skippedTicks()
 	}
 	if g.isCutShort.Load() {
-		messages = max(messages, int(g.dropped.Load())-ticks)
+		if top := g.endedTop.Load(); top != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+			defer cancel()
+			top.awaitMailbox(ctx)
+		}
+		messages = max(messages, int(g.dropped.Load()+g.droppedAtTop.Load())-ticks)
 	}
 	return messages
 }

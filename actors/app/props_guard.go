@@ -19,22 +19,24 @@ import (
 
 // A mailGuard is one tree of an application of Props, with its role. Every actor of the tree reaches it through its context.
 type mailGuard struct {
-	declared  *Actor
-	entry     atomic.Pointer[treeEntry] // replaced when a standby is promoted
-	tree      *tree
-	plainTop  atomic.Pointer[treeActor] // the top actor, if messages can take the shortcut to it
-	route     callRoute
-	name      actorName                     // the name that takeName has asked for
-	top       atomic.Pointer[actor.PID]     // nil until the top actor is spawned
-	broken    atomic.Pointer[error]         // why the tree has failed
-	late      atomic.Uint64                 // messages after the role
-	dropped   atomic.Int64                  // messages that descendants have missed because of the tree's end
-	stalled   atomic.Pointer[stall]         // the message for which the last check has failed
-	ended     func() <-chan struct{}        // calls watchEnd once
-	kept      atomic.Pointer[keptMail]      // nil unless the top actor keeps its mail for a restart
-	inherited atomic.Pointer[inheritedMail] // nil unless mail of the top actor's predecessor is left
-	calls     outcome.Counter
-	idleForm  atomic.Pointer[spawnForm] // the form of the latest spawn
+	declared     *Actor
+	entry        atomic.Pointer[treeEntry] // replaced when a standby is promoted
+	tree         *tree
+	plainTop     atomic.Pointer[treeActor] // the top actor, if messages can take the shortcut to it
+	route        callRoute
+	name         actorName                     // the name that takeName has asked for
+	top          atomic.Pointer[actor.PID]     // nil until the top actor is spawned
+	broken       atomic.Pointer[error]         // why the tree has failed
+	late         atomic.Uint64                 // messages after the role
+	dropped      atomic.Int64                  // messages that descendants have missed because of the tree's end
+	droppedAtTop atomic.Int64                  // messages without a way back that the top actor has neither handled nor kept
+	endedTop     atomic.Pointer[treeActor]     // the top actor after its end, when its mailbox may still have messages
+	stalled      atomic.Pointer[stall]         // the message for which the last check has failed
+	ended        func() <-chan struct{}        // calls watchEnd once
+	kept         atomic.Pointer[keptMail]      // nil unless the top actor keeps its mail for a restart
+	inherited    atomic.Pointer[inheritedMail] // nil unless mail of the top actor's predecessor is left
+	calls        outcome.Counter
+	idleForm     atomic.Pointer[spawnForm] // the form of the latest spawn
 
 	topIsRouter atomic.Bool // the top is a pool or a group
 	topEnded    atomic.Bool // the top actor has ended, so its name may be another's by now

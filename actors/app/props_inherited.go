@@ -1,6 +1,8 @@
 package app
 
 import (
+	"reflect"
+	"slices"
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -17,6 +19,7 @@ type inheritedMail struct {
 
 	// Only the actor's turn uses these.
 	messages   []any
+	first      int // so many of them has the actor sent itself in its start
 	isHandling bool
 }
 
@@ -29,7 +32,11 @@ func (s *spawning) succeed(props *actor.Props) {
 	}
 	kept.isSucceeded.Store(true)
 	props.Configure(hostapi.InPlaceOf(kept.top.pid, kept.top.proc), actor.WithOnInit(func(c actor.Context) {
+		if kept == nil {
+			return
+		}
 		mail := &inheritedMail{top: s.made[0], messages: kept.passOn(g)}
+		kept = nil // the actor keeps its Props, which must not keep its predecessor
 		if len(mail.messages) == 0 {
 			return
 		}
@@ -69,6 +76,7 @@ func (m *inheritedMail) handleNext() {
 	}
 	msg := m.messages[0]
 	m.messages[0], m.messages = nil, m.messages[1:]
+	m.first = max(m.first-1, 0)
 	if m.left.Add(-1) == 0 {
 		m.top.guard.inherited.Store(nil)
 	}
@@ -76,6 +84,21 @@ func (m *inheritedMail) handleNext() {
 	defer func() { m.isHandling = false }()
 	m.top.cell.InvokeQueued(msg)
 	m.goOn()
+}
+
+// putsFirst reports whether a message has gone before the mail, because the actor sends it to itself in its start. Such a message may
+// prepare the actor for all others, as it does after a first start. It runs in the sender's goroutine.
+func (m *inheritedMail) putsFirst(msg any) bool {
+	if m == nil || !m.top.isStarting.Load() {
+		return false
+	}
+	if isBatch(msg) || !outlastsRestart(msg) || handlerOnStack() != reflect.ValueOf(m.top).Pointer() {
+		return false
+	}
+	m.messages = slices.Insert(m.messages, m.first, msg)
+	m.first++
+	m.left.Add(1)
+	return true
 }
 
 // postpones reports whether a message of the mailbox has gone behind the mail.

@@ -18,6 +18,9 @@ func (a *treeActor) Post(msg any, isSystem bool) {
 	if _, resumes := msg.(*actor.ResumeMailbox); resumes {
 		a.inheritedMail().goOn()
 	}
+	if !isSystem && a.inheritedMail().putsFirst(msg) {
+		return
+	}
 	if b := a.guard.tree.backlog.Load(); b != nil && (!isSystem || mayBeStep(msg)) {
 		b.post(a, msg, isSystem)
 		return

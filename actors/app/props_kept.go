@@ -82,9 +82,15 @@ func (a *treeActor) keep(msg any) bool {
 		close(marker)
 		return true
 	}
+	if !a.isSoleTop() || !outlastsRestart(msg) {
+		return false
+	}
 	a.beginToKeep()
-	kept := a.keptMail()
-	return kept != nil && outlastsRestart(msg) && kept.add(msg)
+	if kept := a.keptMail(); kept != nil {
+		return kept.add(msg)
+	}
+	a.guard.droppedAtTop.Add(1)
+	return false
 }
 
 // outlastsRestart is false for calls, and for what concerns only one life of an actor. A mailbox has unpacked the events of a topic's delivery.
@@ -96,6 +102,11 @@ func outlastsRestart(envelope any) bool {
 	return !staysInTree(envelope)
 }
 
+func isBatch(envelope any) bool {
+	_, is := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch)
+	return is
+}
+
 func (k *keptMail) add(msg any) bool {
 	k.mu.Lock()
 	isPassedOn, isKept := k.phase == passedOn, k.phase == keeping && k.admit(msg)
@@ -103,7 +114,7 @@ func (k *keptMail) add(msg any) bool {
 		k.messages = append(k.messages, msg)
 	}
 	k.mu.Unlock()
-	if _, isUnpacked := actor.UnwrapEnvelopeMessage(msg).(actor.MessageBatch); isPassedOn && !isUnpacked {
+	if isPassedOn && !isBatch(msg) { // the mailbox has unpacked it
 		k.top.recipient(msg).SendUserMessage(k.top.pid, msg)
 	}
 	return isKept || isPassedOn
@@ -236,7 +247,7 @@ func (k *keptMail) take(next keptPhase) (messages []any) {
 
 // passOn returns the mail to the tree whose top actor has taken the name.
 func (k *keptMail) passOn(to *mailGuard) []any {
-	k.awaitMailbox(to.role())
+	k.top.awaitMailbox(to.role())
 	to.role().departure.Succession.Forget(k)
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -252,9 +263,10 @@ func (k *keptMail) passOn(to *mailGuard) []any {
 // A mailboxEnd is closed when the mailbox of an actor that has ended comes to it.
 type mailboxEnd chan struct{}
 
-func (k *keptMail) awaitMailbox(ctx context.Context) {
+// awaitMailbox returns when an actor that has ended has disposed of its messages.
+func (a *treeActor) awaitMailbox(ctx context.Context) {
 	marker := make(mailboxEnd)
-	k.top.cell.Enqueue(marker, false)
+	a.cell.Enqueue(marker, false)
 	select {
 	case <-marker:
 	case <-ctx.Done():
@@ -267,6 +279,6 @@ func (k *keptMail) keepOrder() {
 	if k != nil && k.isSucceeded.Load() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		k.awaitMailbox(ctx)
+		k.top.awaitMailbox(ctx)
 	}
 }

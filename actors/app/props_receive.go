@@ -78,6 +78,9 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 		a.countDropped(a.backlog())
 		a.ended.Store(true)
 		a.keptMail().noteEnd()
+		if a.isSoleTop() && a.cell.IsMailbox() {
+			g.endedTop.Store(a)
+		}
 		defer g.tree.remove(a)
 		defer func() { // a behaviour may end at this message
 			if behaviour, is := a.ctx.Actor().(process.Terminator); is && behaviour.HasTerminatePanicked() {
@@ -99,14 +102,13 @@ func (a *treeActor) receiveLifeCycle(msg, event any) {
 // are answered without the role too. Any other is work.
 func (a *treeActor) receiveAutomatic(msg, body any, now time.Duration) {
 	_, isTouch := body.(*actor.Touch)
-	_, isBatch := body.(actor.MessageBatch)
 	_, isAnswered := body.(actor.AutoRespond)
 	envelope, hasEnvelope := msg.(*actor.MessageEnvelope)
 	mayHaveStamp := hasEnvelope && a.isFront()
 	if isTouch && mayHaveStamp && !a.guard.claimAt(envelope, a.postedStamp(envelope), now) {
 		return
 	}
-	endsDelivery := isBatch && isAnswered
+	endsDelivery := isBatch(body) && isAnswered
 	if isTouch || endsDelivery || process.IsInternal(body) {
 		a.receiveLifeCycle(msg, nil)
 		return

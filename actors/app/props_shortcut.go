@@ -25,8 +25,7 @@ func (p *posted) Contents() *actor.MessageEnvelope { return &p.envelope }
 // Post implements departure.Tree.
 func (g *mailGuard) Post(envelope any, stamp departure.Stamp) bool {
 	top := g.plainTop.Load()
-	_, isBatch := actor.UnwrapEnvelopeMessage(envelope).(actor.MessageBatch) // the mailbox unpacks it
-	if top == nil || isBatch || g.tree.has(stopping) || g.route.hasCallee.Load() {
+	if top == nil || isBatch(envelope) || g.tree.has(stopping) || g.route.hasCallee.Load() { // the mailbox unpacks a batch
 		return false
 	}
 	p := &posted{envelope: *actor.WrapEnvelope(envelope), stamp: stamp}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -538,4 +539,58 @@ func TestKeptMailDoesNotKeepAMachineFromBecomingReady(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		c.want(t, s.reported(), upTo(1), nil)
 	})
+}
+
+func TestWhatAnActorSendsItselfAtItsStartPrecedesKeptMail(t *testing.T) {
+	c := &clerk{}
+	byDefault(t, app.Props("tree", actor.PropsFromFunc(func(ctx actor.Context) {
+		if _, starts := ctx.Message().(*actor.Started); starts && app.StartOf(ctx).Kind == app.Restart {
+			self := ctx.Self()
+			ctx.Send(self, 0)
+			go ctx.ActorSystem().Root.Send(self, 3) // this sender may have sent kept mail too
+			time.Sleep(time.Second)
+			ctx.Send(self, 1)
+		}
+		c.Receive(ctx)
+	})), func(t *testing.T, s *stage) {
+		s.mail(after(time.Second, panics), 2)
+		time.Sleep(time.Minute)
+		c.want(t, "", upTo(4), nil)
+	})
+}
+
+func TestARestartedActorDoesNotKeepItsPredecessor(t *testing.T) {
+	for kind, options := range map[string][]actor.PropsOption{"plain": nil, "spawn function": {actor.WithSpawnFunc(actor.DefaultSpawner)}} {
+		var made []weak.Pointer[clerk]
+		byDefault(t, app.Props("tree", actor.PropsFromProducer(func() actor.Actor {
+			c := &clerk{}
+			made = append(made, weak.Make(c))
+			return c
+		}, options...)), func(t *testing.T, s *stage) {
+			for range 3 {
+				s.mail(after(time.Second, panics), 0)
+				time.Sleep(time.Minute)
+			}
+			runtime.GC()
+			if len(made) != 4 || made[1].Value() != nil || made[2].Value() != nil {
+				t.Errorf("%s: of %d actors, one that has ended is in memory", kind, len(made))
+			}
+		})
+	}
+}
+
+func TestAPanicInAPlannedStopCountsTheMailBehindIt(t *testing.T) {
+	for _, kind := range []string{"plain", "server"} {
+		for _, panicsAfter := range []time.Duration{time.Second / 2, 3 * time.Second} {
+			byDefault(t, tops[kind](&clerk{}), func(t *testing.T, s *stage) {
+				s.mail(after(panicsAfter, panics))
+				for n := range 1500 {
+					s.mail(n)
+				}
+				if got := s.quiescesIn(t, 5*time.Second); !strings.Contains(got, "1500 messages") {
+					t.Errorf("%s, after %v:\n%s", kind, panicsAfter, got)
+				}
+			})
+		}
+	}
 }

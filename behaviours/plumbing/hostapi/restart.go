@@ -27,6 +27,7 @@ func InPlaceOf(former *actor.PID, proc actor.Process) actor.PropsOption {
 	return func(props *actor.Props) {
 		spawn := *spawnerOf(props)
 		*spawnerOf(props) = func(system *actor.ActorSystem, id string, props *actor.Props, parent actor.SpawnerContext) (*actor.PID, error) {
+			*spawnerOf(props) = spawn // the new actor keeps its Props, which must not keep the former one
 			holder, _ := system.ProcessRegistry.GetLocal(former.GetId())
 			switch {
 			case spawn != nil:
