@@ -13,7 +13,6 @@ import (
 	"github.com/gendac/gendac/actors/internal/departure"
 	"github.com/gendac/gendac/actors/plumbing/doors"
 	"github.com/gendac/gendac/behaviours/plumbing/hostapi"
-	"github.com/gendac/gendac/behaviours/plumbing/memory"
 	"github.com/gendac/gendac/behaviours/process"
 )
 
@@ -70,7 +69,7 @@ func (a *treeActor) beginToKeep() {
 	if leaving.IsOrderly.Load() || g.isCutOff() || !a.cell.IsMailbox() {
 		return
 	}
-	kept := &keptMail{top: a, hidden: a.hiddenPID(), waiting: a.backlog() + 1, room: memory.Limit().Waiting()}
+	kept := &keptMail{top: a, hidden: a.hiddenPID(), waiting: a.backlog() + 1, room: process.QuotaOf(g.tree.system).Limit()}
 	if leaving.Succession.Keep(kept) {
 		g.kept.Store(kept)
 	}
@@ -156,7 +155,7 @@ func (k *keptMail) refuseFutures() {
 		return departure.IsFutureRequest(msg)
 	})
 	k.mu.Unlock()
-	k.refuse(futures, "the actor's restart is slow, so the futures that waited for it fail")
+	k.refuse(futures, "they are futures, and the stop is slow")
 }
 
 func (k *keptMail) refuse(messages []any, why string) {
@@ -168,8 +167,9 @@ func (k *keptMail) refuse(messages []any, why string) {
 	}
 }
 
-func (k *keptMail) warn(what string, messages int) {
-	k.top.guard.role().Logger().Warn(what, slog.String("actor", k.top.pid.GetId()), slog.Int("items", messages))
+func (k *keptMail) warn(why string, messages int) {
+	k.top.guard.role().Logger().Warn("messages to the PID of an actor that has failed are dead letters",
+		slog.String("actor", k.top.pid.GetId()), slog.Int("items", messages), slog.String("reason", why))
 }
 
 // hideName follows each step of the actor's stop, after which Proto.Actor may end it. The next step, or showName, undoes it.
@@ -204,7 +204,7 @@ func (k *keptMail) noteEnd() {
 	}
 }
 
-const noRestart = "the actor does not restart on this member, so the messages to its PID are dead letters"
+const noRestart = "the actor does not restart on this member"
 
 // GiveUp implements departure.KeptMail.
 func (k *keptMail) GiveUp() {
@@ -238,7 +238,7 @@ func (k *keptMail) take(next keptPhase) (messages []any) {
 		k.patience.Stop()
 	}
 	if k.overflow > 0 {
-		k.warn("messages to an actor that restarts have exceeded their share of the memory, and are dead letters", k.overflow)
+		k.warn("they exceed their share of the memory", k.overflow)
 	}
 	messages, k.messages = k.messages, nil
 	k.phase = next
