@@ -117,11 +117,9 @@ func (a *actorApp) Start(ctx *Context, s Start) error {
 		guard = newGuard(&a.declared, ctx, s)
 		_, err = process.StartWait(within, topSpawner{ctx.System().Root, guard}, a.declared.Props, guard.takeName(a.declared.Name))
 	}
+	err = cmp.Or(guard.failure(), err)
 	if err == nil && a.declared.Warm && s.Role == Active {
 		err = guard.awaitPromoted(within)
-	}
-	if failure := guard.failure(); failure != nil {
-		err = failure
 	}
 	if errors.Is(err, actor.ErrNameExists) {
 		err = fmt.Errorf("app: another actor has the name, perhaps that of an earlier activation, which has not ended yet: %w", err)

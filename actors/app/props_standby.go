@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -55,8 +56,9 @@ func (g *mailGuard) awaitPromoted(ctx context.Context) error {
 			_ = process.Touch(ctx, g.tree.system, a.pid) // a child's end is its supervisor's business
 		}
 	}
-	if mail != nil {
+	if mail != nil { // a failure in that mail is a crash, and no failed start
 		return nil
 	}
-	return process.Touch(ctx, g.tree.system, g.top.Load())
+	err := process.Touch(ctx, g.tree.system, g.top.Load())
+	return cmp.Or(g.failure(), err)
 }
