@@ -23,7 +23,10 @@ const (
 // Drain implements departure.Tree. Most trees come to rest at once. In any other, a backlog follows the accepted work.
 func (g *mailGuard) Drain(ctx context.Context) {
 	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && ctx.Err() == nil }
-	defer func() { g.isCutShort.Store(hasFailed() || g.failure() != nil || g.isCutOff()) }()
+	defer func() {
+		hasLostTop := g.failure() != nil || g.endedTop.Load() != nil
+		g.isCutShort.Store(hasLostTop || hasFailed() || g.isCutOff())
+	}()
 	if hasFailed() || g.tree.awaitRest(ctx) {
 		return
 	}

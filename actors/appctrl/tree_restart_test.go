@@ -561,10 +561,10 @@ func TestWhatAnActorSendsItselfAtItsStartPrecedesKeptMail(t *testing.T) {
 
 func TestARestartedActorDoesNotKeepItsPredecessor(t *testing.T) {
 	for kind, options := range map[string][]actor.PropsOption{"plain": nil, "spawn function": {actor.WithSpawnFunc(actor.DefaultSpawner)}} {
-		var made []weak.Pointer[clerk]
+		made := make(chan weak.Pointer[clerk], 4)
 		byDefault(t, app.Props("tree", actor.PropsFromProducer(func() actor.Actor {
 			c := &clerk{}
-			made = append(made, weak.Make(c))
+			made <- weak.Make(c)
 			return c
 		}, options...)), func(t *testing.T, s *stage) {
 			for range 3 {
@@ -572,8 +572,13 @@ func TestARestartedActorDoesNotKeepItsPredecessor(t *testing.T) {
 				time.Sleep(time.Minute)
 			}
 			runtime.GC()
-			if len(made) != 4 || made[1].Value() != nil || made[2].Value() != nil {
-				t.Errorf("%s: of %d actors, one that has ended is in memory", kind, len(made))
+			if len(made) != 4 {
+				t.Errorf("%s: %d actors were made", kind, len(made))
+				return
+			}
+			<-made
+			if second, third := <-made, <-made; second.Value() != nil || third.Value() != nil {
+				t.Errorf("%s: an actor that has ended is in memory", kind)
 			}
 		})
 	}
