@@ -24,7 +24,8 @@ const (
 func (g *mailGuard) Drain(ctx context.Context) {
 	hasFailed := func() bool { return g.role().departure.Phase() == departure.Closed && ctx.Err() == nil }
 	defer func() {
-		hasLostTop := g.failure() != nil || g.endedTop.Load() != nil
+		top := g.endedTop.Load() // the panic of a behaviour shows only as its end
+		hasLostTop := g.failure() != nil || (top != nil && takesCallsItself(top.ctx.Actor()))
 		g.isCutShort.Store(hasLostTop || hasFailed() || g.isCutOff())
 	}()
 	if hasFailed() || g.tree.awaitRest(ctx) {
