@@ -15,11 +15,11 @@ import (
 type inheritedMail struct {
 	top        *treeActor
 	left       atomic.Int64 // the length of messages
-	isReleased atomic.Bool  // the actor's start does not wait behind the mail any more
+	isReleased atomic.Bool  // the actor may begin with the mail
 
 	// Only the actor's turn uses these.
 	messages   []any
-	first      int // so many of them has the actor sent itself in its start
+	first      int // the number of messages at the front that the actor has sent itself in its start
 	isHandling bool
 }
 
