@@ -1,3 +1,6 @@
+// With the race detector, this example would make CI compile all of gendac once more.
+//go:build !race
+
 package app_test
 
 import (

@@ -60,6 +60,7 @@ func BenchmarkNextPage(b *testing.B) {
 	b.ReportMetric(ms/float64(b.N), "ms/page")
 }
 
+//check:release it takes half a minute in a browser
 func TestTenThousandUnitsArePaged(t *testing.T) {
 	b := onManyUnits(t)
 	b.turnPage()

@@ -27,6 +27,7 @@ func newFormerSchema(t *testing.T, source string) *sql.DB {
 	return db
 }
 
+//check:release it keeps a core busy
 func TestPostgresUnderManyCallers(t *testing.T) {
 	t.Parallel()
 	source := startPostgres(t)

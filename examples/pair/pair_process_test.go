@@ -75,6 +75,7 @@ func TestOneRoundOfEachMode(t *testing.T) {
 	}
 }
 
+//check:release it takes half a minute with real servers
 func TestConsulStoppedFor20sAndStartedEmptyMovesNothing(t *testing.T) {
 	agent := consultest.Start(t)
 	cmd := rig.Talk(t, command(t, "-discovery", "consul", "-consul", agent.Addr(), "-rounds", "2", "-hold", "32s"))

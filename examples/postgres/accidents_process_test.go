@@ -130,6 +130,7 @@ func (s trial) local(ctx context.Context, member, statement string) (string, err
 
 func (s trial) program(name string) string { return filepath.Join(filepath.Dir(s.psql), name) }
 
+//check:release it takes half a minute with real servers
 func TestABackupARollbackAndAnEmptiedDirectoryLoseNoOrder(t *testing.T) {
 	s := newShop(t)
 	t.Log("a base backup")
@@ -155,6 +156,7 @@ func TestABackupARollbackAndAnEmptiedDirectoryLoseNoOrder(t *testing.T) {
 	s.must(s.sell(t.Context(), "b1", time.Now()))
 }
 
+//check:release it takes half a minute with real servers
 func TestTwoStandbysAStopByHandAndAStartThatHangs(t *testing.T) {
 	t.Parallel()
 	psql, err := findPsql()
@@ -228,6 +230,7 @@ func (s trial) reclone(member string) error {
 	return err
 }
 
+//check:release it takes half a minute with real servers
 func TestSettingsChangeAndAStandbyIsClonedAnew(t *testing.T) {
 	s := newShop(t)
 	servers := func() string {

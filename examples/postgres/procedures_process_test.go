@@ -39,6 +39,7 @@ func (s trial) follow(heading string) {
 	}
 }
 
+//check:release it takes half a minute with real servers
 func TestTheGuideGoesBackToABackup(t *testing.T) {
 	t.Parallel()
 	for name, active := range map[string]string{"on the primary": "a1", "on the standby, from an earlier timeline": "b1"} {

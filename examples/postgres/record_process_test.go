@@ -42,6 +42,7 @@ func TestANewClusterFindsTheLaterTimeline(t *testing.T) {
 	s.takes("b1", "a1")
 }
 
+//check:release it takes half a minute with real servers
 func TestARestoredClusterFindsTheLaterTimeline(t *testing.T) {
 	s := newShop(t)
 	_, err := s.order(t.Context(), "backup", s.path("cluster.backup"))

@@ -48,9 +48,9 @@ var steps = []step{
 	{"generated", "generated files are current", (*runner).generated},
 	{"install", "install Consul 1.7.3, or with -release build 1.14.11", (*runner).install},
 	{"former", "the examples and the manual's programs of the latest release work with today's source", (*runner).former},
-	{"race", "the tests of concurrent packages under the race detector, or with -release of all", (*runner).raceTests},
+	{"race", "the tests of mailboxes, app actors and the dictionary under the race detector, or with -release of all packages", (*runner).raceTests},
 	{"long", "the sweeps, and the tests that call the go tool", (*runner).long},
-	{"simulator", "a few seeds of the simulator under the race detector, or with -release all its tests", (*runner).simulator},
+	{"simulator", "the simulator's tests under the race detector", (*runner).simulator},
 	{"splits", "1,000 seeds of random splits, and 100 of genleader's other random tests", (*runner).splits},
 	{"operations", "130 seeds of random faults and operations", (*runner).operations},
 	{"process", "the examples, and tests that need real processes, sockets, a real Consul or databases", (*runner).process},
@@ -67,7 +67,9 @@ var steps = []step{
 }
 
 // releaseOnly are the steps that run only with -release or -only.
-var releaseOnly = []string{"platforms", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "planted", "properties", "seeds"}
+var releaseOnly = []string{
+	"platforms", "former", "simulator", "splits", "protoactor", "compile", "fuzz", "packages", "kubernetes", "postgres", "vulns", "planted", "properties", "seeds",
+}
 
 // releaseParts divide the release check, so that it can run in pieces or on several machines. Each should fit an hour on two cores.
 var releaseParts = []string{

@@ -26,9 +26,6 @@ const (
 	releaseMark = "//check:release" // the test runs only with -release, or if -run chooses it
 )
 
-// wholeClusters are the packages whose process tests run several members each. Only the release check races them, since that takes most of a core for each test.
-var wholeClusters = []string{"cluster/node", "cluster/cmd/gendac"}
-
 // A suite is the tests of one package, built in one way.
 type suite struct {
 	dir   string // from the top of the repository
@@ -82,7 +79,7 @@ func (r *runner) process() error {
 	return r.runProcessTests(scratch, tests)
 }
 
-// processTests reads the tests from the source. A test in a file with the constraint !race is built without the race detector.
+// processTests reads the tests from the source. Only the release check races them, and none in a file with the constraint !race.
 func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	var files []string
 	err := r.walk(func(p string) error {
@@ -123,7 +120,7 @@ func (r *runner) testsOf(file string, canRace bool) ([]processTest, error) {
 		return nil, err
 	}
 	in := suite{dir: filepath.ToSlash(dir)}
-	isWorthRacing := runsProduct(in.dir) && (r.release || !slices.Contains(wholeClusters, in.dir))
+	isWorthRacing := r.release && runsProduct(in.dir)
 	in.raced = canRace && raced && isWorthRacing
 	var tests []processTest
 	for _, f := range functions {

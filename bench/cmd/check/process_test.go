@@ -26,7 +26,7 @@ func repository(t *testing.T, files map[string]string) string {
 }
 
 func TestProcessTestsAreReadFromTheSource(t *testing.T) {
-	r := &runner{root: repository(t, map[string]string{
+	r := &runner{release: true, root: repository(t, map[string]string{
 		"cluster/a/a_process_test.go":  "//go:build process\npackage a\nfunc TestMain() {}\nfunc TestA() {}\n//check:alone it is heavy\nfunc TestB() {}",
 		"cluster/a/b_process_test.go":  "//go:build process && !race\npackage a\nfunc TestC() {}",
 		"cluster/a/c_process_test.go":  "//go:build process && upgrade\npackage a\nfunc TestOfARelease() {}",

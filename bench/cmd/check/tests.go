@@ -29,9 +29,9 @@ func (r *runner) long() error {
 	return r.goTest(nil, slices.Concat(args, []string{"-skip", longForRelease}, packages)...)
 }
 
-// longForRelease are the long tests of this command itself, and the longest sweep of rollouts.
+// longForRelease are the long tests of this command itself, the longest sweeps of rollouts, and the rollouts in the table of faults in user code.
 const longForRelease = "^Test(TheGateFindsEachBreakOfWhatTheDocsShow|TheProgramsOfAReleaseJudgeTodaysSource|APlantedBugCountsOnlyIfSeedsFindIt|" +
-	"AnOutageDecidesNoTrial)$"
+	"AnOutageDecidesNoTrial|ABadReleaseStallsAtItsFirstProcess)$|^Test(AppActors|Entities|LeaderBehaviours)$/././^roll(out|back)$"
 
 // longTests returns a pattern for the names of the tests that call long.Test, and their packages.
 func (r *runner) longTests() (pattern string, packages []string, err error) {
@@ -61,65 +61,40 @@ func marksLong(s ast.Stmt) bool {
 	return is && strings.HasPrefix(types.ExprString(call.X), "long.Test(")
 }
 
-// concurrency are the imports that show that a package, or its tests, may have several goroutines.
-var concurrency = []string{"sync", "sync/atomic", "context", "testing/synctest"}
-
-// isConcurrent is false for pure packages and for tools, which only the release check runs under the race detector.
-func isConcurrent(dir string, imports []string) bool {
-	return runsProduct(dir) && slices.ContainsFunc(imports, func(name string) bool { return slices.Contains(concurrency, name) })
+// racedInCI are the packages in which goroutines share the most memory: mailboxes, futures and replicas. Racing every package takes
+// too long for CI.
+var racedInCI = []string{
+	"./behaviours/process", "./behaviours/plumbing/hostapi", "./behaviours/genserver", "./behaviours/genstatem", "./behaviours/supervisor",
+	"./actors/active", "./actors/app", "./actors/appctrl", "./gdict",
 }
 
-// packagesRacedForRelease are slow under the race detector, and have hardly any concurrent code of their own.
-var packagesRacedForRelease = []string{"cluster/gendactest/internal/platform", "cluster/cmd/gendac", "cluster/spec"}
-
-// testsRacedForRelease take ten seconds or more each under the race detector.
-const testsRacedForRelease = "^Test(Transcripts|EveryGrantComesBack|GarbageIsDropped|ATimerTakesItsTimeWhateverTheWallClocksDo|" +
-	"ASessionEndsThoughItsLeaderIsLostBehindOnDown|AnAnswerIsTakenBackOnceThoughItsLeaderIsLostBeforeTheDismissal|" +
-	"OnlyALargeGroupThatRecoversUnderStrainWaitsLongerForItsLeader|AllMeansAlsoTheFailuresWithoutANote|" +
-	"ARequestIDLastsAsLongAsItsMessage|AnOutageDoesNotUseUpARequestID|ARequestIDLastsForADay|RepliesKeepToAQuarterOfTheDictionary|" +
-	"TheSuccessorOfAnAbandonedEntityIsTheOnlyWriterOfItsJournal|EveryWayOfATurnKeepsThePromises|DeliveriesAreBoundedAndTakeTurns|" +
-	"RepeatedPanicsLeaveTheGroupItsTime)$"
-
-// raceTests runs the tests of all but the simulator under the race detector. Without -release, it leaves out long and slow tests, pure packages and tools.
+// raceTests runs the quick tests of racedInCI under the race detector, or with -release the tests of every package but the simulator.
 func (r *runner) raceTests() error {
-	list, err := r.read("go", "list", "-f", `{{.Module.Path}} {{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}`, "./...")
-	if err != nil {
-		return err
-	}
-	var packages []string
-	for line := range strings.Lines(list) {
-		words := strings.Fields(line)
-		dir := strings.TrimPrefix(strings.TrimPrefix(words[1], words[0]), "/") // empty for the module's root
-		isRacedInCI := isConcurrent(dir, words[2:]) && !slices.Contains(packagesRacedForRelease, dir)
-		if "./"+dir != simulator && (r.release || isRacedInCI) {
-			packages = append(packages, "./"+dir)
+	if !r.release {
+		long, _, err := r.longTests()
+		if err != nil {
+			return err
 		}
+		return r.raced(unraced+"|^TestTranscripts$|"+long, racedInCI...)
 	}
-	if r.release {
-		return r.raced(".", unraced, packages...)
-	}
-	long, _, err := r.longTests()
+	list, err := r.read("go", "list", "./...")
 	if err != nil {
 		return err
 	}
-	return r.raced(".", unraced+"|"+testsRacedForRelease+"|"+long, packages...)
+	isSimulator := func(pkg string) bool { return strings.HasSuffix(pkg, strings.TrimPrefix(simulator, ".")) }
+	return r.raced(unraced, slices.DeleteFunc(strings.Fields(list), isSimulator)...)
 }
 
-// simulator runs the simulator's tests under the race detector. Without -release, it plays one seed of each site.
-func (r *runner) simulator() error {
-	if r.release {
-		return r.raced(".", unraced, simulator)
-	}
-	return r.raced("^TestOperations", unraced, simulator, "-seeds", "7")
-}
+// simulator runs the simulator's tests under the race detector.
+func (r *runner) simulator() error { return r.raced(unraced, simulator) }
 
-// raced runs the tests that match run and not skip under the race detector. Properties get a fifth of their cases.
-func (r *runner) raced(run, skip string, args ...string) error {
+// raced runs the tests that do not match skip under the race detector. Properties get a fifth of their cases.
+func (r *runner) raced(skip string, packages ...string) error {
 	race, err := r.race()
 	if err != nil {
 		return err
 	}
-	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=60m"}, race, []string{"-run", run, "-skip", skip}, args)...)
+	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=60m"}, race, []string{"-run", ".", "-skip", skip}, packages)...)
 }
 
 // race returns -race, or nothing and a warning where the race detector cannot be built.

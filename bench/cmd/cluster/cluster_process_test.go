@@ -17,6 +17,8 @@ import (
 )
 
 // TestSmallRunsMeasureTheirFaults builds the command and does a fault to one member of three. What it costs is not checked.
+//
+//check:release it takes over a minute, and tests a benchmark
 func TestSmallRunsMeasureTheirFaults(t *testing.T) {
 	binary := rig.Program(t, ".")
 	for _, c := range []struct {

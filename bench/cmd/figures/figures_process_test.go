@@ -11,6 +11,8 @@ import (
 )
 
 // TestAShortRunMeasuresSomething builds the command and takes every figure once.
+//
+//check:release it builds a program, and tests a benchmark
 func TestAShortRunMeasuresSomething(t *testing.T) {
 	binary := rig.Program(t, ".")
 	out, err := exec.Command(binary, "-etcd", "", "-for", "300ms", "-callers", "16", "-elections", "1", "-keys", "1000").CombinedOutput()

@@ -25,6 +25,8 @@ func TestMain(m *testing.M) {
 }
 
 // TestIdleGroupsAreMeasured runs all rows with a few groups. That they rest and fail over is checked, what it costs is not.
+//
+//check:release it tests a benchmark
 func TestIdleGroupsAreMeasured(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()

@@ -94,6 +94,8 @@ func TestAPairStartsOnTornFiles(t *testing.T) {
 }
 
 // These files say whether the data can be trusted, so a copy without them first has to follow the primary.
+//
+//check:release it takes half a minute with real servers
 func TestACopyWithATornRecordFollowsAgain(t *testing.T) {
 	p := newPair(t, false)
 	a, b := p.begin()

@@ -77,6 +77,7 @@ func TestTheDriversSessionsIgnoreTheDefaultsOfOthers(t *testing.T) {
 	p.failsOverAndBack(a, b)
 }
 
+//check:release it takes half a minute with real servers
 func TestAStandbyGetsBackThePrivilegesThatItNeeds(t *testing.T) {
 	p := newPair(t, false)
 	a, b := p.begin()

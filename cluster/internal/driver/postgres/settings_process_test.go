@@ -100,6 +100,7 @@ func TestAServerReloadsWhatItsProbeIsToldAndRefusesMistakes(t *testing.T) {
 	}
 }
 
+//check:release it takes half a minute with real servers
 func TestACleanRestartKeepsUnloggedTablesAndLimitsCanBeLowered(t *testing.T) {
 	p := newPair(t, false, "max_connections: '50'")
 	a, b := p.begin()
