@@ -79,7 +79,8 @@ func (r *runner) process() error {
 	return r.runProcessTests(scratch, tests)
 }
 
-// processTests reads the tests from the source. Only the release check races them, and none in a file with the constraint !race.
+// processTests reads the tests from the source. Only the release check builds them with the race detector. A file with the
+// constraint !race is always built without it.
 func (r *runner) processTests(canRace bool) ([]processTest, error) {
 	var files []string
 	err := r.walk(func(p string) error {
