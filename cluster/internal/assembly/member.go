@@ -202,8 +202,9 @@ func (n *Member) tell(pid *atomic.Pointer[actor.PID], msg any) {
 func (n *Member) Start() error {
 	keepTime(n)
 	own := agent.Config{
-		FileIn: func(s *store.Specification) string { return ownFile(&n.cfg, s) },
-		Self:   n.member(), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
+		FileIn:   func(s *store.Specification) string { return ownFile(&n.cfg, s) },
+		CaughtUp: func(s *store.Specification) { warnOfOtherFile(&n.cfg, s) },
+		Self:     n.member(), FormerEnd: n.formerEnd, Dict: n.dict, Records: n.records, Lease: n.group.Lease(),
 		Apps: n.cfg.Apps, Group: n.Active, Names: n.names, Process: n.cfg.Process, Preflight: n.cfg.Preflight,
 		Logger: n.cfg.Logger, Ended: func(reason error) { n.agentEnded(reason) },
 		Started: func(pid *actor.PID) { n.agentPID.Store(pid) }, Here: &n.here, Condemned: func(reason error) { go n.condemned(reason) },

@@ -42,12 +42,7 @@ func (n *Member) watchSpecification() {
 			n.follow(s)
 			continue
 		}
-		attrs := []any{slog.String("version", s.String()), slog.String("by", s.By), slog.String("reason", s.Why)}
-		if version == 0 && !n.cfg.Joined && s.Spec.Digest() != ownIn(&n.cfg, s).Digest {
-			n.cfg.Logger.Warn("this member was started with another specification, and uses the cluster's", append(attrs, slog.String("own", n.cfg.Own.Digest))...)
-		} else {
-			n.cfg.Logger.Info("specification", attrs...)
-		}
+		n.cfg.Logger.Info("specification", versionAttrs(s)...)
 		version = s.Number
 		setWaits(n, s.Spec)
 		n.roles.TouchAll() // a role may need other applications now
@@ -55,6 +50,17 @@ func (n *Member) watchSpecification() {
 		n.keepSpecification(s)
 		n.follow(s)
 	}
+}
+
+// warnOfOtherFile logs that the member's file differs from the cluster's latest specification, if it does.
+func warnOfOtherFile(cfg *Config, latest *store.Specification) {
+	if own := ownFile(cfg, latest); own != "" && own != latest.Spec.Digest() {
+		cfg.Logger.Warn("this member was started with another specification, and uses the cluster's", append(versionAttrs(latest), slog.String("own", own))...)
+	}
+}
+
+func versionAttrs(s *store.Specification) []any {
+	return []any{slog.String("version", s.String()), slog.String("by", s.By), slog.String("reason", s.Why)}
 }
 
 // keepSpecification lets this member start with s when it reaches nobody.

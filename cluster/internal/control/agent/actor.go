@@ -33,7 +33,9 @@ type Config struct {
 	Self model.Member
 	File string // see store.MemberRecord.File
 	// FileIn, if it is not nil, replaces File. It gets the cluster's specification, and must be a pure function of it.
-	FileIn    func(*store.Specification) string
+	FileIn func(*store.Specification) string
+	// CaughtUp, if it is not nil, gets the cluster's specification once, when the member has replayed all earlier versions.
+	CaughtUp  func(*store.Specification)
 	FormerEnd crashloop.End // see store.MemberRecord.FormerEnd
 	Dict      *gdict.Dict   // for writes, and for applications
 	Records   *store.Cache  // of Dict

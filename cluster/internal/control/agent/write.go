@@ -63,8 +63,12 @@ func (h *shell) catchUp(ctx context.Context, rev uint64) {
 		return // the next write tries again
 	}
 	h.Records.CatchUp()
-	if s := h.Records.Specification(); s != nil {
-		h.hasCaughtUp.Store(true)
-		h.system.Root.Send(h.self, caughtUp{s.Number})
+	s := h.Records.Specification()
+	if s == nil || h.hasCaughtUp.Swap(true) {
+		return
+	}
+	h.system.Root.Send(h.self, caughtUp{s.Number})
+	if h.CaughtUp != nil {
+		h.CaughtUp(s)
 	}
 }
