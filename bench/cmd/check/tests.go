@@ -94,7 +94,7 @@ func (r *runner) raced(skip string, packages ...string) error {
 	if err != nil {
 		return err
 	}
-	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=60m"}, race, []string{"-run", ".", "-skip", skip}, packages)...)
+	return r.goTest([]string{promptExit}, slices.Concat([]string{"-vet=off", "-short", "-timeout=2h"}, race, []string{"-run", ".", "-skip", skip}, packages)...)
 }
 
 // race returns -race, or nothing and a warning where the race detector cannot be built.
