@@ -24,6 +24,13 @@ func (f *fleet) restarter() func(node.Config) *node.Node {
 	}
 }
 
+// settled waits until the leader has recorded that all members carry this file, and that it needs no apply.
+func (f *fleet) settled(n *node.Node, file string) {
+	f.Helper()
+	digest := rig.Must(spec.Parse([]byte(file))).Digest()
+	f.until("the file is settled", func() bool { e, _ := n.Dict().Find("gendac/file"); return string(e.Value) == digest })
+}
+
 // A restarted member replays every version from its log. Only the latest says whether its file is the cluster's.
 func TestAMemberWarnsOfItsFileOnlyIfTheLatestVersionDiffers(t *testing.T) {
 	t.Parallel()
@@ -56,7 +63,8 @@ func TestAMemberWarnsOfItsFileOnlyIfTheLatestVersionDiffers(t *testing.T) {
 	}
 }
 
-// A file that leaves the timing to its cluster gets another digest when an operator changes that timing. It is no new file for that.
+// The digest of a file that sets no timing follows the cluster's timing. When an operator changes that timing, the unchanged file must not
+// count as new, because applying it would undo the operator's version.
 func TestATimingByHandDoesNotMakeAnOldFileNew(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, openShop)
@@ -69,8 +77,7 @@ func TestATimingByHandDoesNotMakeAnOldFileNew(t *testing.T) {
 	f.stop(n)
 
 	n = start(withFile)
-	shortFile := rig.Must(spec.Parse([]byte(openShop))).Digest()
-	f.until("the file is settled", func() bool { e, _ := n.Dict().Find("gendac/file"); return string(e.Value) == shortFile })
+	f.settled(n, openShop)
 	if s := n.Specification(); s.Number != 2 {
 		t.Errorf("the operator's version is undone: the cluster runs by %v", s)
 	}

@@ -90,32 +90,23 @@ func TestARevisionWhoseApplicationExitsIsNotProven(t *testing.T) {
 
 func TestTheFileOfARolloutIsAppliedOnce(t *testing.T) {
 	t.Parallel()
-	f, dir := newFleet(t, openShop), t.TempDir()
-	addr := rig.Addr(f)
-	start := func(apply bool) *node.Node {
-		n := f.start(node.Config{Name: "w1", Type: "worker", Bind: addr, DataDir: dir, Bootstrap: true, ApplyFile: apply})
-		f.has(n, "w1")
-		return n
-	}
-	settled := func(n *node.Node, file string) {
-		s, _ := spec.Parse([]byte(file))
-		f.until("the file is settled", func() bool { e, _ := n.Dict().Find("gendac/file"); return string(e.Value) == s.Digest() })
-	}
-	f.stop(start(true))
+	f := newFleet(t, openShop)
+	start := f.restarter()
+	f.stop(start(node.Config{ApplyFile: true}))
 
 	f.file = strings.Replace(openShop, "run: [till]}]", "run: [till]}, {name: more, types: [worker], run: [till]}]", 1)
-	n := start(false)
+	n := start(node.Config{})
 	f.alarm(n, "file-not-applied: the file of all members")
 	f.stop(n)
-	n = start(true)
+	n = start(node.Config{ApplyFile: true})
 	f.until("the further group runs", func() bool { g, _ := n.Status().Group("more"); return g.Phase == "running" })
-	settled(n, f.file)
+	f.settled(n, f.file)
 
 	if err := f.apply(n, strings.Replace(f.file, "max: 5", "max: 6", 1)); err != nil {
 		t.Fatal(err)
 	}
 	f.stop(n)
-	n = start(true)
+	n = start(node.Config{ApplyFile: true})
 	time.Sleep(3 * time.Second) // files are looked at every 2 s
 	if alarms := strings.Join(n.Status().Alarms, "\n"); n.Specification().Number != 3 || strings.Contains(alarms, "file-not-applied") {
 		t.Errorf("after a later apply and a restart, the cluster runs by %v, with the alarms %s", n.Specification(), alarms)
